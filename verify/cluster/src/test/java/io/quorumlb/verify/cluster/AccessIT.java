@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** Who may call a node of the site, and what is recorded of it. */
+/** Tests authentication, roles, the audit log and certificate renewal on a lab node. */
 @ClusterTest
 @Order(10)
 final class AccessIT {
@@ -113,7 +113,7 @@ final class AccessIT {
         Figures.say("certificate exchanged under %d calls on each port, none failed", calls);
     }
 
-    /** Returns the serial number of the certificate that a new connection is shown; the call must be answered. */
+    /** Returns the serial number of the certificate presented to a new connection. The call must succeed. */
     private static BigInteger shown(Site site, String token) throws Exception {
         try (HttpClient client =
                 HttpClient.newBuilder().sslContext(SiteAccess.context()).build()) {

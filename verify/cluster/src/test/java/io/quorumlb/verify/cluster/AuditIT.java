@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Somebody else writes into a switch. */
+/** Tests that a node repairs or reports flows that another program changes. */
 @ClusterTest
 @Tag("long")
 @Order(5)
@@ -29,7 +29,7 @@ final class AuditIT {
         awaitReadBack(site);
         var since = Waiting.start();
         ofctl(site, "--strict", "del-flows", "br-lb", SLOT_MATCH);
-        // The monitor tells at once: a look at the switch now may come after the repair.
+        // The flow monitor reports at once, so the flow may already be repaired here.
         Duration took = awaitRepair(site, since, repaired);
         assertEquals(1024, site.dump(NODE).owners(SitePool.WEB).size());
         Figures.say("deleted slot flow: repaired and reported after %s", Figures.millis(took));
@@ -48,7 +48,7 @@ final class AuditIT {
                 "mod-flows",
                 "br-lb",
                 SLOT_MATCH + ",actions=set_field:" + other + "->reg2,goto_table:13");
-        // The monitor tells at once: a look at the switch now may come after the repair.
+        // The flow monitor reports at once, so the flow may already be repaired here.
         Duration took = awaitRepair(site, since, repaired);
         assertEquals(owner, owner(site));
         Figures.say("altered slot flow: repaired and reported after %s", Figures.millis(took));
@@ -75,7 +75,7 @@ final class AuditIT {
     @Test
     void whoFightsUsIsNamed(Site site) {
         String altered = SLOT_MATCH + ",actions=drop";
-        // On another node than the other tests: repairs are slowed down there for a minute afterwards.
+        // Uses another node than the other tests, because repairs stay throttled there for a minute.
         site.container(FOUGHT_OVER)
                 .shell("(for i in {1..40}; do ovs-ofctl -O OpenFlow15 --strict mod-flows br-lb '%s'; sleep 0.2; done) "
                                 .formatted(altered)
@@ -148,7 +148,7 @@ final class AuditIT {
         return took;
     }
 
-    /** Waits until the node has read its switch once more: the next audit is then a while away. */
+    /** Waits for the node's next read-back, so that the one after it is some time away. */
     private static void awaitReadBack(Site site) {
         var since = Waiting.start();
         var age = new AtomicLong();

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** A client in another language deploys a service through a node that does not lead, while connections come in. */
+/** Tests a deploy by the JavaScript client through a follower, under traffic. */
 @SharedClusterTest
 @Order(1)
 final class ClientIT {
@@ -29,7 +29,7 @@ final class ClientIT {
     private static final String PAUSE_SECONDS = "8";
     private static final Duration ROUTED = Duration.ofSeconds(5);
 
-    /** Connections go on until this file of the client's is there, however long the changes take on a busy machine. */
+    /** Traffic continues until this file exists on the client, however long the changes take. */
     private static final String ENOUGH = "/tmp/deployed";
 
     private static final String TRAFFIC_SECONDS_MAX = "120";
@@ -39,7 +39,7 @@ final class ClientIT {
             "(\\S+Z) (drain m1|enable m1|change the weight of m1|revert the weight): .*\\((\\d+) ms\\)");
     private static final Pattern DELETE = Pattern.compile("(\\S+Z) delete the service.*\\((\\d+) ms\\)");
 
-    /** A change of the table may break a connection that is under way: one that began so shortly before. */
+    /** A table change may break a connection that started this shortly before it. */
     private static final double UNDER_WAY_SECONDS = 0.5;
 
     /** Seconds since 1970. */
@@ -113,7 +113,7 @@ final class ClientIT {
                 node.address() + ":7400",
                 "--vip",
                 TARGET,
-                // Another test has a listener of a range with the default's port.
+                // Another test has a range listener that includes the default port.
                 "--member",
                 "10.20.0.2:8101",
                 "--member",
@@ -122,7 +122,7 @@ final class ClientIT {
                 PAUSE_SECONDS));
         Path access = LabScript.ROOT.resolve("cluster-compose/.state/access");
         if (Files.exists(access.resolve("admin.key"))) {
-            // What the site's clients are known by, where it asks for that.
+            // The lab requires client certificates.
             command.addAll(List.of("--ca", access.resolve("ca.crt").toString()));
             command.addAll(List.of("--cert", access.resolve("admin.crt").toString()));
             command.addAll(List.of("--key", access.resolve("admin.key").toString()));

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** A class of tests that take a {@link Site} and have it for themselves: they stop nodes, or change what others look at. */
+/** Marks tests that need exclusive use of the {@link Site}, because they stop nodes or change shared objects. */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("cluster")

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** A container of the site. */
+/** A lab container. */
 final class Container {
     private static final String PREFIX = "quorumlb-";
     private static final Duration EXEC_MAX = Duration.ofSeconds(90);
@@ -24,7 +24,7 @@ final class Container {
      * Names a container.
      *
      * @param docker the engine
-     * @param host name inside the site, such as n1 or be1
+     * @param host the host name in the lab, such as n1 or be1
      */
     Container(DockerClient docker, String host) {
         this(docker, PREFIX + host, EXEC_MAX);
@@ -36,13 +36,13 @@ final class Container {
         this.execMax = execMax;
     }
 
-    /** Returns the same container for commands that may take so long. */
+    /** Returns this container with another command timeout. */
     Container within(Duration limit) {
         return new Container(docker, name, limit);
     }
 
     /**
-     * What a command said.
+     * The result of a command.
      *
      * @param status exit status
      * @param out its standard output
@@ -50,7 +50,7 @@ final class Container {
      */
     record Output(long status, String out, String err) {}
 
-    /** Runs a command to its end and returns its standard output; any status but 0 throws with what it said. */
+    /** Runs a command and returns its standard output. Throws, with the output, unless the status is 0. */
     String run(String... command) {
         Output output = exec(command);
         if (output.status() != 0) {
@@ -92,7 +92,7 @@ final class Container {
         return new Output(status == null ? -1 : status, collected.out.toString(), collected.err.toString());
     }
 
-    /** Takes a file of this machine into one of its folders. */
+    /** Copies a local file into a directory of the container. */
     void take(Path file, String folder) {
         docker.copyArchiveToContainerCmd(name)
                 .withHostResource(file.toString())
@@ -100,7 +100,7 @@ final class Container {
                 .exec();
     }
 
-    /** Returns what its processes have said since it was made. */
+    /** Returns the container's log since its creation. */
     String log() {
         var collected = new Collected();
         try {
@@ -116,21 +116,20 @@ final class Container {
         return collected.out.toString() + collected.err;
     }
 
-    /** Returns the name of the image that it was made from. */
+    /** Returns the name of the container's image. */
     String image() {
         return String.valueOf(
                 docker.inspectContainerCmd(name).exec().getConfig().getImage());
     }
 
-    /** Freezes all processes; the kernel goes on. */
+    /** Freezes all processes. The kernel keeps running. */
     void pause() {
         for (int attempt = 1; ; attempt++) {
             try {
                 docker.pauseContainerCmd(name).exec();
                 return;
             } catch (InternalServerErrorException e) {
-                // A process that the kernel cannot stop at this moment: the runtime gives up after a few tries and
-                // thaws all.
+                // The runtime gives up and resumes all processes if the kernel cannot freeze one of them in time.
                 if (attempt == FREEZES_MAX || !String.valueOf(e.getMessage()).contains("unable to freeze")) {
                     throw e;
                 }
@@ -138,7 +137,7 @@ final class Container {
         }
     }
 
-    /** Thaws what was frozen; nothing happens if it was not. */
+    /** Resumes the container if it is paused. */
     void unpause() {
         if (Boolean.TRUE.equals(
                 docker.inspectContainerCmd(name).exec().getState().getPaused())) {

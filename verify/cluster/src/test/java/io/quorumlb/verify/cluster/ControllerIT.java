@@ -12,18 +12,18 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** A controller that dies while its switch forwards. */
+/** Tests that the switch keeps forwarding while its controller is killed or frozen. */
 @ClusterTest
 @Order(4)
 final class ControllerIT {
     private static final Duration RETURN = Duration.ofSeconds(90);
-    /** How long the watchdog waits for a controller to confirm its announcement. */
+    /** A node whose controller is down for longer than this loses its gateways. */
     private static final Duration ABANDONED = Duration.ofSeconds(19);
 
     private static final Duration LEASE = Duration.ofSeconds(10);
     private static final Duration TRAFFIC_BEHIND_KILL = Duration.ofSeconds(11);
 
-    /** What a switch may seem to forward nothing for: TCP also sends again what a busy machine merely delays. */
+    /** The longest tolerated forwarding gap. TCP also retransmits packets that a busy host merely delays. */
     private static final Duration GAP_MAX = Duration.ofMillis(100);
 
     private static final int FAIL_CLOSE_KIND = 0x08;
@@ -36,7 +36,7 @@ final class ControllerIT {
         String node = Site.others(site.leader()).getFirst();
         Container container = site.container(node);
         site.settleHandovers(Site.ALL);
-        // One that comes home meanwhile would be a change of its own.
+        // A gateway that returns meanwhile would change flows.
         site.awaitGatewaysAtHome();
         SwitchDump before = site.restingDump(node);
         String old = container.controller();
@@ -66,7 +66,7 @@ final class ControllerIT {
                 .filter(flow -> flow.seconds() < elapsed)
                 .toList();
         assertEquals(List.of(), young, "flows younger than the kill");
-        // Whose controller is away for longer loses its gateways to the others, which is a change.
+        // After a longer outage the node's gateways move, which changes flows.
         boolean swift = proven.compareTo(ABANDONED) < 0;
         if (swift) {
             assertEquals(before.rows(), after.rows());
@@ -111,7 +111,7 @@ final class ControllerIT {
         return so ? Optional.empty() : Optional.of("hops " + hops);
     }
 
-    /** Returns how many packets the forwarding tables had no way for. */
+    /** Returns the number of packets that the forwarding tables dropped. */
     private static long dropped(SwitchDump dump) {
         return dump.flows().stream()
                 .filter(flow -> flow.table() >= FORWARDING_FIRST && flow.table() <= FORWARDING_LAST)

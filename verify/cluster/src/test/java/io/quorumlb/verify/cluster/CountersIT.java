@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the client sent is what the nodes counted together, for listeners, members and drops. */
+/** Tests that the nodes' listener, member and drop counters add up to the client's traffic. */
 @ClusterTest
 @Tag("long")
 @Order(2)
 final class CountersIT {
-    /** A reading every two seconds, and a second until the switch has brought its counts up to date; the machine is busy. */
+    /** Covers the 2 s read-back interval, the switch's 1 s statistics delay, and a busy host. */
     private static final Duration COUNTED = Duration.ofSeconds(20);
 
     private static final Duration ANSWER = Duration.ofSeconds(5);
@@ -32,7 +32,7 @@ final class CountersIT {
     private static final int DATAGRAMS = 5;
     private static final String VIP = SitePool.WEB2.vip();
 
-    /** The least packets of a connection that asks once: SYN, ACK of the answer to it, the question, FIN. */
+    /** The minimum client packets of a connection: SYN, ACK, request and FIN. */
     private static final int PACKETS_MIN = 4;
 
     private static GetCountersResponse counters(Site site) {
@@ -64,13 +64,13 @@ final class CountersIT {
                 .sum();
     }
 
-    /** Waits until the sum has grown by so many; returns the answer that says so. */
+    /** Waits until the sum has grown by exactly the expected amount, and returns that response. */
     private static GetCountersResponse awaitGrowth(
             Site site, String what, NodeCounters before, ToLongFunction<NodeCounters> count, long expected) {
         return awaitGrowth(site, what, before, count, expected, expected);
     }
 
-    /** Waits until the sum has grown by so many at the least, and makes sure that it has not by more than the most. */
+    /** Waits until the sum has grown by at least {@code expected}, and asserts that it has not grown by more than {@code most}. */
     private static GetCountersResponse awaitGrowth(
             Site site, String what, NodeCounters before, ToLongFunction<NodeCounters> count, long expected, long most) {
         GetCountersResponse[] last = {GetCountersResponse.getDefaultInstance()};
@@ -99,7 +99,7 @@ final class CountersIT {
         Traffic traffic = Traffic.send(
                 site.container("client"), SitePool.WEB2.target(53), "--udp", "--count", Integer.toString(CONNECTIONS));
         assertEquals(CONNECTIONS, traffic.answered(), traffic::toString);
-        // What the client asked again after a second may have been answered twice.
+        // A request that the client resent may have been answered twice.
         long most = (long) CONNECTIONS + traffic.retransmits();
         awaitGrowth(site, "replies", before, CountersIT::returned, CONNECTIONS, most);
         NodeCounters after = awaitGrowth(site, "datagrams", before, CountersIT::received, CONNECTIONS, most)
@@ -124,7 +124,7 @@ final class CountersIT {
         return listener(counters, "web2-dns").getReturned().getPackets();
     }
 
-    /** How many packets TCP makes of a connection is its own affair; that members got what the listener took is not. */
+    /** The packet count of a TCP connection varies, but the members must receive everything that the listener did. */
     @Test
     void connectionsAreCountedForListenerAndMembersAlike(Site site) {
         String listener = counters(site).getSum().getListenersList().stream()
@@ -148,14 +148,14 @@ final class CountersIT {
         });
     }
 
-    /** Datagrams that the client's kernel sends as they are told; each is one packet, or three fragments. */
+    /** Each datagram is one packet, or three fragments. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(
             delimiter = '|',
             value = {
                 "DROP_CAUSE_UNKNOWN_PORT | 1 | s.sendto(b'x', (vip, 54))",
                 "DROP_CAUSE_FRAGMENT | 3 | s.sendto(b'x' * 4000, (vip, 53))",
-                // The router takes one away.
+                // The router decrements the TTL once.
                 "DROP_CAUSE_TTL | 1 | s.setsockopt(socket.IPPROTO_IP, socket.IP_TTL, 2); s.sendto(b'x', (vip, 53))",
                 "DROP_CAUSE_MALFORMED | 1 | raw.sendto(bytes.fromhex('1388000000080000'), (vip, 0))"
             })

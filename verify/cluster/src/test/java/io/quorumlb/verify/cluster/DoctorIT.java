@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What is planted on a node of the site is found by the doctor, asked at another node, and is no longer found once it is taken back. */
+/** Tests that doctor, called on another node, finds each injected problem and stops reporting it once it is reverted. */
 @ClusterTest
 @Tag("long")
 @Order(6)
@@ -55,7 +55,7 @@ final class DoctorIT {
         });
     }
 
-    /** Plants, waits until it is found, takes it back, waits until it is gone. */
+    /** Injects a problem, waits for its finding, reverts it, and waits until the finding is gone. */
     private static void planted(Site site, String plant, String code, String value, String takeBack) {
         try {
             site.container(NODE).shell(plant);
@@ -68,9 +68,7 @@ final class DoctorIT {
 
     @Test
     void nothingThatIsNotPlantedIsFound(Site site) {
-        // Earlier tests alter flows and play strangers, and the machine of the test may be short of room or forward:
-        // the
-        // rest is not theirs.
+        // Earlier tests alter flows and send rejected peer calls. The test host may be low on disk, forward packets or step its clock.
         List<String> left = List.of("flows-altered", "peer-refused", "disk-nearly-full", "ip-forward-on", "clock-step");
         Waiting.start().until("nothing else is found", SOON, () -> {
             DiagnoseResponse response = diagnosed(site);
@@ -153,7 +151,7 @@ final class DoctorIT {
         site.container(NODE)
                 .shell("ovs-ofctl -O OpenFlow15 --strict mod-flows br-lb"
                         + " table=11,priority=100,reg0=1,reg1=99,actions=drop");
-        // It is told for an hour: there is nothing to take back.
+        // The finding stays for an hour, so there is nothing to revert.
         awaitFound(site, "flows-altered", "altered ");
     }
 
@@ -209,7 +207,7 @@ final class DoctorIT {
                         + " chain out { type filter hook output priority 0; tcp dport 7402 drop; tcp sport 7402 drop; };"
                         + " }'");
         try {
-            // Nobody else hears it: it says so itself, until it hands the leadership over.
+            // No other node hears the leader, so query it directly, before it transfers leadership.
             Waiting.start().until("deaf-leader is found", SOON, () -> {
                 DiagnoseResponse response =
                         site.api(leader).service(ANSWER).diagnose(DiagnoseRequest.getDefaultInstance());

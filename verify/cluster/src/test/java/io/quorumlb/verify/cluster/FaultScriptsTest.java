@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The scripts of {@code chaos/} where no site runs. */
+/** Tests the scripts in {@code chaos/} without a running lab. */
 final class FaultScriptsTest {
     private static final Path CHAOS = LabScript.ROOT.resolve("chaos");
     private static final Pattern USAGE = Pattern.compile("(?m)^# usage: (\\S+)(.*)$");
@@ -41,7 +41,7 @@ final class FaultScriptsTest {
                 script::toString);
     }
 
-    /** Called as its usage says, with what it cannot do without. */
+    /** Calls the script with the required arguments of its usage line. */
     @ParameterizedTest
     @MethodSource("scripts")
     void faultExplainsHowToStartTheLab(Path script) throws Exception {

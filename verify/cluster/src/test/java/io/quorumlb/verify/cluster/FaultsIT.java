@@ -21,21 +21,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each fault of {@code chaos/} for a short time: what it says that one will see is seen, and afterwards the site is whole. */
+/** Runs each fault in {@code chaos/} briefly, and checks its documented symptom and the recovery. */
 @ClusterTest
 @Tag("long")
 @Order(8)
 final class FaultsIT {
     private static final Duration SEEN = Duration.ofSeconds(60);
-    /** What a slow link adds at least: 100 ms, less a fifth. */
+    /** The minimum delay of a slow link: 100 ms less the jitter. */
     private static final Duration ONE_WAY = Duration.ofMillis(80);
 
     private static final int WRITES = 5;
 
-    /** What somebody who looks at the site while the fault lasts would complain about, if it is not as expected. */
+    /** A check that runs during the fault. Returns the mismatch, or empty once the expected symptom is visible. */
     private interface Expectation extends Supplier<Optional<String>> {}
 
-    /** Runs the fault under new connections to pool web, waits until what is expected is seen, and until the site is whole again. */
+    /** Runs the fault under new connections to pool web. Waits for the expected symptom, then for the recovery. */
     private static Traffic under(Site site, Expectation expected, String fault, String... arguments) {
         site.awaitGatewaysAtHome();
         var traffic = new OpenEndedTraffic(site, 50);
@@ -57,7 +57,7 @@ final class FaultsIT {
         return seen;
     }
 
-    /** The same for a fault by which a node leaves traffic: soon after a change of slots that costs some connections. */
+    /** Runs a fault that takes a node out of traffic. Settles handovers first, since that would otherwise break connections. */
     private static Traffic leaving(Site site, Expectation expected, String fault, String... arguments) {
         site.awaitGatewaysAtHome();
         site.settleHandovers(Site.ALL);
@@ -160,7 +160,7 @@ final class FaultsIT {
         }
     }
 
-    /** Returns how long the fastest of some writes took: a busy machine makes single ones slow. */
+    /** Returns the duration of the fastest of several writes. A busy host slows single ones down. */
     private static Duration fastest(NodeApi node) {
         return IntStream.range(0, WRITES)
                 .mapToObj(number -> {

@@ -2,7 +2,7 @@ package io.quorumlb.verify.cluster;
 
 import java.time.Duration;
 
-/** Prints what was measured, one line per figure. */
+/** Prints measured figures, one per line. */
 final class Figures {
     private Figures() {}
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Equal tables on three switches, and what real connections make of them. */
+/** Tests that three switches hold equal tables and forward real connections identically. */
 @ClusterTest
 @Order(2)
 final class ForwardingIT {

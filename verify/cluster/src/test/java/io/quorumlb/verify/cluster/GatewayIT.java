@@ -13,19 +13,19 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Forward and reply path of a node that freezes: both are whole again within two seconds, and it steals nothing. */
+/** Tests that requests and replies recover when a node freezes, and that the node does not reclaim its gateways early. */
 @ClusterTest
 @Order(6)
 final class GatewayIT {
     private static final Duration BEFORE = Duration.ofSeconds(2);
-    /** Two seconds are the aim, and what is measured; the whole site on two cores needs room for one slow election. */
+    /** The target is two seconds. The extra second allows for one slow election on a two-core host. */
     private static final Duration COMPLETE = Duration.ofSeconds(3);
 
     private static final Duration FROZEN = Duration.ofSeconds(5);
-    /** A node must have been well for ten seconds before its gateways come home. */
+    /** Gateways return after their preferred owner has been healthy for ten seconds. */
     private static final Duration SETTLED_MIN = Duration.ofSeconds(9);
 
-    /** Ten samples a second: a second and a half for the home to be heard again, and for the heir to tell. */
+    /** At ten samples a second: 1.5 s for the resumed node to be heard and for the failover owner to announce again. */
     private static final int LATE_ANSWER_SAMPLES = 15;
 
     private static final Duration HOME = Duration.ofSeconds(30);
@@ -33,10 +33,10 @@ final class GatewayIT {
 
     private static final int SECONDS = 26;
 
-    /** TCP sends again after 200 ms at the earliest; a busy machine delays a few of thousands for as long. */
+    /** TCP retransmits after 200 ms at the earliest. A busy host delays a few of thousands of connections for as long. */
     private static final double SLOW_MILLIS = 200;
 
-    /** One pause of the machine of a tenth of a second is 2.4 % of them; a way that is lost takes a third. */
+    /** A 100 ms pause of the host delays 2.4% of the connections. A lost path delays a third. */
     private static final double DELAYED_SHARE_MAX = 0.03;
 
     @Tag("long")
@@ -116,7 +116,7 @@ final class GatewayIT {
         return connection.lost() || connection.retransmits() > 0 || connection.millis() >= SLOW_MILLIS;
     }
 
-    /** What went before may have moved them: a member hears of the way home some tenths of a second after it is committed. */
+    /** An earlier test may have moved the gateway. A member learns of its return shortly after the commit. */
     private static void awaitSeenAtHome(Site site, String node, String member, String gateway) {
         Waiting.start().until("%s sees %s at home".formatted(member, gateway), HOME, () -> {
             String entry = site.container(member).shell("ip -4 neigh show to " + gateway);
@@ -147,8 +147,8 @@ final class GatewayIT {
     }
 
     /**
-     * The member went from the home's MAC address to another one and back, once: nobody stole the gateway meanwhile. A question that
-     * it asked the home before the move is answered when the home wakes, and the heir puts that right.
+     * Asserts that the member switched to another MAC address and back exactly once. A brief extra switch is tolerated: the resumed
+     * node answers an ARP request from before the freeze, and the failover owner then corrects it.
      */
     private static void assertMovedOnce(List<String> macs) {
         List<String> all = changes(macs);

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** This machine's Open vSwitch beside the newer one of the site's image: do they give packets the same slots? */
+/** Tests that the host's Open vSwitch and the newer one in the lab image hash packets to the same slots. */
 @Tag("cluster")
 @Tag("long")
 @ResourceLock(value = "site", mode = ResourceAccessMode.READ)
@@ -71,7 +71,7 @@ class HashesIT {
             assertEquals(
                     byMacAddresses(here, ONE, "symmetric_l3l4+udp"),
                     byMacAddresses(there, OTHER, "symmetric_l3l4+udp"));
-            // The comparison can fail: this hash takes the MAC addresses in.
+            // Shows that the comparison can fail: this hash includes the MAC addresses.
             assertNotEquals(byMacAddresses(here, ONE, "symmetric_l4"), byMacAddresses(there, OTHER, "symmetric_l4"));
         }
     }

@@ -12,7 +12,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** Connections from the client to a VIP that its {@code hold} keeps open and asks, again and again, who serves them. */
+/** Long-lived client connections to a VIP, kept open by the client's {@code hold} tool. */
 final class HeldConnections implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -29,21 +29,21 @@ final class HeldConnections implements AutoCloseable {
     }
 
     /**
-     * What became of the connections that were asked in one round.
+     * The results of one round of requests.
      *
-     * @param members who answered, by source port
-     * @param broken why no answer came, by source port: such a connection is not asked again
+     * @param members the responding member, by source port
+     * @param broken the error, by source port; a broken connection is not used again
      */
     record Round(SortedMap<Integer, String> members, SortedMap<Integer, String> broken) {}
 
-    /** Opens a connection from each source port, first to last, and asks on each. */
+    /** Opens a connection from each source port, first to last, and sends a request on each. */
     static HeldConnections open(SitePool pool, int first, int last) {
         return open(pool.target(), first, last);
     }
 
-    /** Opens connections to another VIP than the site's pools have, address:port. */
+    /** Opens connections to any address:port. */
     static HeldConnections open(String target, int first, int last) {
-        // The client's tool lives as long as its standard input: nothing is left behind if this JVM dies.
+        // The tool exits when its standard input closes, so nothing is left behind if this JVM dies.
         List<String> command = List.of(
                 "docker",
                 "exec",
@@ -68,7 +68,7 @@ final class HeldConnections implements AutoCloseable {
         return opened;
     }
 
-    /** Asks on all that have not broken before. */
+    /** Sends a request on each connection that has not broken. */
     Round ask() {
         try {
             asks.write('\n');

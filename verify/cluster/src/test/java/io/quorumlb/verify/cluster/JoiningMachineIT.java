@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A fourth machine, with what the packages install and no configuration, becomes a node and leaves again, as the runbook has it. */
+/** Tests that an unconfigured fourth host joins the cluster, serves and leaves, following the manual. */
 @ClusterTest
 @Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -39,7 +39,7 @@ final class JoiningMachineIT {
     void boot(Site site) {
         site.container("client").run("rm", "-f", "/run/four");
         LabScript.run(FOURTH, "cluster-compose/compose", "up", "-d", "--no-deps", "n4");
-        // The operator's part: the folder of the authority where lbctl is used.
+        // The operator needs the CA directory on the host where lbctl runs.
         site.container("n1").shell("mkdir -p /root/quorumlb-ca");
         for (String file : List.of("ca.crt", "ca.key")) {
             site.container("n1").take(SiteAccess.file(file), "/root/quorumlb-ca");
@@ -66,7 +66,7 @@ final class JoiningMachineIT {
                 "--rate",
                 "50"));
         try {
-            // Somebody comes too late: the same command again makes another token.
+            // Repeating the command issues a new token.
             assertTrue(add(operator).out().startsWith("n4 belongs to the cluster; it votes once"));
             Container.Output again = add(operator);
             assertTrue(again.out().contains("has not joined yet"), again.toString());
@@ -106,7 +106,7 @@ final class JoiningMachineIT {
         return said;
     }
 
-    /** Complains unless the new node votes and every node has proven every table. */
+    /** Returns a mismatch unless the new node votes and every node has verified every table. */
     private static Optional<String> missing(Site site) {
         GetClusterStatusResponse status = site.api("n1").status();
         List<ClusterNode> nodes = site.api("n1").nodes();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A cluster that goes on without its leader, and with a cut link. */
+/** Tests that the cluster keeps working when its leader freezes or a link between nodes is cut. */
 @ClusterTest
 @Order(3)
 final class LeaderIT {
@@ -84,7 +84,7 @@ final class LeaderIT {
         site.awaitConverged(Site.ALL, WRITE);
     }
 
-    /** The last that the others have heard of the frozen node. */
+    /** Returns the last tables that the other nodes received from the frozen node. */
     private static Tables frozenTables(WaitForGenerationResponse proof, String frozen, Site site) {
         String witness = proof.getProvenBy(0);
         return Tables.installed(NodeApi.reportOf(site.api(witness).status(), frozen));
@@ -129,7 +129,7 @@ final class LeaderIT {
         site.awaitConverged(Site.ALL, WRITE);
     }
 
-    /** Without the log's link to the leader the node lags; what was written through it is done, and it says that it cannot show it. */
+    /** A node without a Raft link to the leader lags. Its writes are committed, but it rejects reads that would miss them. */
     @Tag("long")
     @ParameterizedTest(name = "packets to the leader dropped: {0}")
     @ValueSource(strings = {"in", "both"})
@@ -170,8 +170,8 @@ final class LeaderIT {
     }
 
     /**
-     * Drops what another node sends to ports of this one, and the answers of its own ports; with direction "both" also what this one
-     * sends. What else the two say to each other passes.
+     * Drops packets from another node to and from the given ports. Direction "both" also drops this node's packets to it. Other
+     * traffic passes.
      */
     private static void cut(Container node, String other, String direction, int... ports) {
         String list = Arrays.stream(ports).mapToObj(Integer::toString).collect(Collectors.joining(", "));

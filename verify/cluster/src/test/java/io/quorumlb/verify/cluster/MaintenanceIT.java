@@ -16,22 +16,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Every machine restarts, one after another, as the runbook has it, and nobody notices. */
+/** Tests that the documented rolling restart loses no packet and breaks no connection. */
 @ClusterTest
 @Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Order(7)
 final class MaintenanceIT {
     private static final int STOP_SECONDS = 20;
-    /** Questions a second; each is a packet there and one back. */
+    /** Requests per second. Each is one packet in each direction. */
     private static final int RATE = 1000;
 
     private static final Duration BETWEEN_ROUNDS = Duration.ofSeconds(1);
 
-    /** On two processors the common threads are one, and the packets have that. */
+    /** On two CPUs the common pool has one thread, which the traffic would occupy. */
     private static final Executor THREADS = task -> Thread.ofVirtual().start(task);
 
-    /** For all machines together. */
+    /** The limit for all hosts together. */
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
     @Test

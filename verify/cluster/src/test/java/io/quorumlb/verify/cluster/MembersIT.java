@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Members that fail, return, are drained and weighed. */
+/** Tests member failure, recovery, drains, weights and deletion. */
 @ClusterTest
 @Order(2)
 final class MembersIT {

@@ -39,7 +39,7 @@ final class MixedVersionsIT {
         upgradeFrom(site, "491c91d4", 1, List.of("require"));
     }
 
-    /** The first release had no TLS between nodes, so the cluster changes over to it. */
+    /** The first release had no TLS between nodes, so the upgrade also enables it. */
     @Test
     void upgradesFromTheFirstRelease(Site site) {
         upgradeFrom(site, "2f01b72", 0, List.of("accept", "speak", "require"));
@@ -101,7 +101,7 @@ final class MixedVersionsIT {
         }
     }
 
-    /** With one new node silent, a member is down only if the released one says so too. */
+    /** With one new node frozen, a member goes down only if the released node agrees. */
     private static void itsVoteDecides(Site site) {
         String leader = site.leader();
         String silent =
@@ -121,7 +121,7 @@ final class MixedVersionsIT {
         site.awaitConverged(Site.ALL, REPLACED);
     }
 
-    /** Freezes whoever leads until the released node does. */
+    /** Freezes each leader in turn until the released node leads. */
     private static void lead(Site site) {
         Waiting.start().until(OLD + " leads", ELECTED, () -> {
             String leader = site.leader();

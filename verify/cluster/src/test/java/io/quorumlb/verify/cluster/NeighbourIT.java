@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Addresses that move under traffic. */
+/** Tests MAC address changes of a member and the router under traffic. */
 @ClusterTest
 @Tag("long")
 @Order(3)

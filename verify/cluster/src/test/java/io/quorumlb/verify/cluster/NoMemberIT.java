@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What clients meet when a pool has no member left. Members be1 and be3 of pool few serve HTTP all the time; what is asked
- * for their health is a UDP service of the same hosts, which a file makes deaf: tests that send datagrams must not run beside these.
+ * Tests the empty-pool policies. Members be1 and be3 of pool "few" always serve HTTP. Their health check probes a UDP service that
+ * a file switches off, so tests that send datagrams must not run at the same time.
  */
 @SharedClusterTest
 @Order(1)
@@ -23,7 +23,7 @@ final class NoMemberIT {
     private static final int COUNT = 30;
     private static final Duration SOON = Duration.ofSeconds(20);
 
-    /** Says how many of ten connections were refused within half a second. */
+    /** Prints how many of ten connections were refused within half a second. */
     private static final String CONNECT = """
         import socket
         refused = 0
@@ -77,7 +77,7 @@ final class NoMemberIT {
         return Traffic.send(site.container("client"), TARGET, "--count", Integer.toString(COUNT), "--timeout", "1");
     }
 
-    /** Waits until all requests are answered, by these members and all of them. */
+    /** Waits until all requests succeed and are served by exactly these members. */
     private static Duration awaitServed(Site site, Set<String> members) {
         return Waiting.start().until("served by " + members, SOON, () -> {
             Traffic traffic = send(site);
@@ -122,7 +122,7 @@ final class NoMemberIT {
         site.awaitConverged(Site.ALL, Site.RECOVERY);
     }
 
-    /** As {@code EmptyPoolPacketsTest} shows it on one switch. */
+    /** {@code EmptyPoolPacketsTest} covers this on one switch. */
     @Tag("long")
     @Test
     void dropIsCountedAndEndsByItself(Site site) {
@@ -143,10 +143,7 @@ final class NoMemberIT {
         }
     }
 
-    /**
-     * As {@code EmptyPoolPacketsTest} shows it on one switch. Whoever is refused is told at once; whoever is told nothing hears so after a
-     * second only.
-     */
+    /** {@code EmptyPoolPacketsTest} covers this on one switch. A rejected client fails at once; a dropped one times out. */
     @Tag("long")
     @Test
     void rejectRefusesConnectionsUntilAMemberIsBack(Site site) {
@@ -167,7 +164,7 @@ final class NoMemberIT {
         }
     }
 
-    /** As {@code EmptyPoolPacketsTest} shows it on one switch. */
+    /** {@code EmptyPoolPacketsTest} covers this on one switch. */
     @Tag("long")
     @Test
     void failOpenIsAnsweredByMembersThatAreNotUp(Site site) {
@@ -187,7 +184,7 @@ final class NoMemberIT {
         }
     }
 
-    /** As {@code EmptyPoolPacketsTest} shows it on one switch. */
+    /** {@code EmptyPoolPacketsTest} covers this on one switch. */
     @Tag("long")
     @Test
     void aFallbackPoolServesUntilEnoughMembersAreBack(Site site) {

@@ -54,7 +54,7 @@ final class NodeApi implements AutoCloseable {
         this.address = "172.30.0.1" + node.substring(1);
     }
 
-    /** Connects as the site's administrator; the certificates are there once the site is up. */
+    /** Connects as the lab's admin. The certificates exist once the lab is up. */
     private synchronized ManagedChannel channel() {
         if (channel.isEmpty()) {
             channel = Optional.of(channel(SiteAccess.administrator()));
@@ -62,7 +62,7 @@ final class NodeApi implements AutoCloseable {
         return channel.get();
     }
 
-    /** Returns a connection of its own to the node's API, of whoever the credentials are. */
+    /** Returns a new channel to the node's API with the given credentials. */
     ManagedChannel channel(ChannelCredentials credentials) {
         return Grpc.newChannelBuilderForAddress(address, API_PORT, credentials)
                 .maxRetryAttempts(0)
@@ -78,11 +78,11 @@ final class NodeApi implements AutoCloseable {
         return address;
     }
 
-    /** Returns the raw service with a deadline of its own. */
+    /** Returns the service stub with a new deadline. */
     ControlServiceGrpc.ControlServiceBlockingStub service(Duration timeout) {
         ManagedChannel open = channel();
         if (open.getState(false) == io.grpc.ConnectivityState.TRANSIENT_FAILURE) {
-            // A node that has just come back is asked at once, not after the backoff.
+            // Reconnect to a restarted node at once instead of after the backoff.
             open.resetConnectBackoff();
         }
         return ControlServiceGrpc.newBlockingStub(open).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -92,7 +92,7 @@ final class NodeApi implements AutoCloseable {
         return service(STATUS_TIMEOUT).getClusterStatus(GetClusterStatusRequest.getDefaultInstance());
     }
 
-    /** Returns the slot function that the site's cluster has committed, as any of its nodes says. */
+    /** Returns the committed slot function, from the first node that responds. */
     static SlotFunction slotFunction() {
         for (String node : List.of("n1", "n2", "n3")) {
             try (var api = new NodeApi(node)) {
@@ -100,36 +100,36 @@ final class NodeApi implements AutoCloseable {
                         ? SlotFunction.DP_HASH
                         : SlotFunction.MULTIPATH;
             } catch (StatusRuntimeException _) {
-                // Another one knows it as well.
+                // Try the next node.
             }
         }
         throw new IllegalStateException("no node of the site answers");
     }
 
-    /** Returns who belongs to the cluster. */
+    /** Returns the cluster membership. */
     List<ClusterNode> nodes() {
         return service(STATUS_TIMEOUT)
                 .listNodes(ListNodesRequest.getDefaultInstance())
                 .getNodesList();
     }
 
-    /** Returns what the node says of itself. */
+    /** Returns the node's own report. */
     NodeReport report() {
         return reportOf(status(), node);
     }
 
-    /** Returns who leads as far as the node knows, empty if nobody. */
+    /** Returns the leader that the node knows, or an empty string. */
     String leader() {
         NodeReport report = report();
         return report.getRole() == RaftRole.RAFT_ROLE_LEADER ? node : report.getLeader();
     }
 
-    /** Returns what an answer says of one node. */
+    /** Returns one node's report from a status response. */
     static NodeReport reportOf(GetClusterStatusResponse status, String node) {
         return statusOf(status, node).getReport();
     }
 
-    /** Returns what an answer says of one node and how old that is. */
+    /** Returns one node's report and its age from a status response. */
     static NodeStatus statusOf(GetClusterStatusResponse status, String node) {
         return status.getNodesList().stream()
                 .filter(one -> one.getNode().equals(node))
@@ -144,7 +144,7 @@ final class NodeApi implements AutoCloseable {
                 .getMembersList();
     }
 
-    /** Returns who answers for the gateway addresses of a node, as far as this node has applied it. */
+    /** Returns the current owners of a node's gateway addresses, as applied on this node. */
     SortedSet<String> gatewayOwners(String home) {
         SortedSet<String> owners = new TreeSet<>();
         service(STATUS_TIMEOUT).listSegments(ListSegmentsRequest.getDefaultInstance()).getSegmentsList().stream()
@@ -154,7 +154,7 @@ final class NodeApi implements AutoCloseable {
         return owners;
     }
 
-    /** Returns whose gateway addresses are answered for by others; empty if all are at home. */
+    /** Describes the nodes whose gateways have failed over; empty if there are none. */
     Optional<String> gatewaysAway() {
         List<String> away = Site.NODES.stream()
                 .filter(node -> gatewayOwners(node).stream().anyMatch(owner -> !owner.equals(node)))
@@ -162,7 +162,7 @@ final class NodeApi implements AutoCloseable {
         return away.isEmpty() ? Optional.empty() : Optional.of("away are those of " + away);
     }
 
-    /** Gives a member of any pool its weight and its place in traffic again, if it has not both. */
+    /** Restores a member's weight and enables it, if necessary. */
     void restore(Member member) {
         if (member.getWeight() != WEIGHT) {
             service(WRITE_TIMEOUT)
@@ -181,7 +181,7 @@ final class NodeApi implements AutoCloseable {
         }
     }
 
-    /** Changes how a pool is guarded and returns all of its guards afterwards; an empty change only reads them. */
+    /** Changes a pool's guards and returns all of them. An empty change only reads them. */
     PoolGuards guard(String pool, PoolGuards change) {
         return service(WRITE_TIMEOUT)
                 .setPoolGuards(SetPoolGuardsRequest.newBuilder()
@@ -222,7 +222,7 @@ final class NodeApi implements AutoCloseable {
                 .getRevision();
     }
 
-    /** Waits until a generation of pool web that reflects the revision is proven, at most the timeout. */
+    /** Waits, up to the timeout, until a generation of pool web that includes the revision is verified. */
     WaitForGenerationResponse waitFor(long revision, Duration timeout) {
         return service(timeout.plusSeconds(2))
                 .waitForGeneration(WaitForGenerationRequest.newBuilder()

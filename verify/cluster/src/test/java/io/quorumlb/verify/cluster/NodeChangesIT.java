@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Nodes leave the cluster and come back, while clients are served. */
+/** Tests removing, re-adding and replacing a node under traffic. */
 @ClusterTest
 @Order(5)
 final class NodeChangesIT {
@@ -66,7 +66,7 @@ final class NodeChangesIT {
         assertEquals(0, seen.lost(), seen.toString());
     }
 
-    /** Once its log is moved aside it is a node that has lost its disk. */
+    /** After the reset, the node is in the same state as after a disk loss. */
     @Tag("long")
     @Test
     void aNodeWhoseLogIsDamagedComesBackByTheCommandsThatItNames(Site site) {

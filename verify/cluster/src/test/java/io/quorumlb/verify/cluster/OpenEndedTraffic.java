@@ -5,7 +5,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** New connections to the VIP of pool web, until the test has seen what it waits for. */
+/** A stream of new connections to pool web that runs until the test stops it. */
 final class OpenEndedTraffic {
     private static final Duration TIME_MAX = Duration.ofMinutes(10);
 
@@ -13,7 +13,7 @@ final class OpenEndedTraffic {
     private final Container client;
     private final CompletableFuture<Traffic> traffic;
 
-    /** Begins with so many connections a second. */
+    /** Starts the given number of connections per second. */
     OpenEndedTraffic(Site site, int rate) {
         client = site.container("client").within(TIME_MAX.plusMinutes(1));
         traffic = CompletableFuture.supplyAsync(
@@ -36,13 +36,13 @@ final class OpenEndedTraffic {
         client.run("touch", over);
     }
 
-    /** Goes on for so long; returns at once. */
+    /** Stops after a delay. Returns at once. */
     void endAfter(Duration time) {
         CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(this::end);
     }
 
-    /** Waits for the end of the last connection, and returns what became of all. */
+    /** Waits for the last connection and returns the results. */
     Traffic outcome() {
         return traffic.join();
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Nodes that are frozen for long, under writes; for other times than these: {@code -Dquorumlb.pauses=300}. */
+/** Tests long node pauses under writes. {@code -Dquorumlb.pauses=300} selects other durations. */
 @ClusterTest
 @Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -70,13 +70,13 @@ final class PausedNodeIT {
             calm = writes.percentile(99);
             site.container(frozen).pause();
             try {
-                // It finds this when it wakes, and may still think that it leads.
+                // The node receives this write when it resumes, and may still believe that it leads.
                 late = CompletableFuture.supplyAsync(() -> writeThrough(site.api(frozen), pause.plus(REJOIN)));
                 LockSupport.parkNanos(pause.toNanos());
             } finally {
                 site.container(frozen).unpause();
             }
-            // It applies all that was written meanwhile.
+            // The node has to apply all writes that it missed.
             back = site.awaitConverged(Site.ALL, REJOIN.plus(pause.dividedBy(4)));
         }
         Figures.say(
@@ -92,7 +92,7 @@ final class PausedNodeIT {
             assertTrue(site.api(frozen).report().getTerm() > term, "another one has led");
         }
         assertEquals(List.of(), writes.failures());
-        // An election takes longer on a busy machine, as every write does.
+        // A busy host slows elections down as much as writes.
         Duration limit = WRITE.plus(calm.multipliedBy(10));
         assertTrue(
                 writes.percentile(99).compareTo(limit) <= 0,

@@ -9,13 +9,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What must become of each of 1000 connections when a pool's table changes because one member goes or comes: told from
- * the two tables and the switch's hash alone.
+ * Predicts the fate of 1000 connections when one member fails or returns, from the two slot tables and the switch's hash.
  *
- * <p>Exactly the connections of a member that goes break; those of other slots that change hands stay with their member.
+ * <p>Only the connections of a failed member break. Connections in other moved slots stay on their member.
  */
 final class Prediction {
-    /** How many connections, from as many source ports. */
+    /** The number of connections, each from its own source port. */
     static final int CONNECTIONS = 1000;
 
     private static final String CLIENT = "10.40.0.10";
@@ -46,7 +45,7 @@ final class Prediction {
         }
     }
 
-    /** Predicts for connections that are open while the member goes. */
+    /** Predicts connections that are open while the member fails. */
     static Prediction ofLoss(SitePool pool, int firstPort, String member) {
         return new Prediction(
                 pool, firstPort, pool.tableWithout(List.of()), pool.tableWithout(List.of(member)), member);
@@ -63,22 +62,22 @@ final class Prediction {
         return HeldConnections.open(pool, firstPort, firstPort + CONNECTIONS - 1);
     }
 
-    /** Returns who must answer at first, by source port. */
+    /** Returns the expected member before the change, by source port. */
     SortedMap<Integer, String> before() {
         return before;
     }
 
-    /** Returns who must go on answering, by source port. */
+    /** Returns the expected member of each surviving connection, by source port. */
     SortedMap<Integer, String> kept() {
         return kept;
     }
 
-    /** Returns the source ports whose connections must stay with their member although their slots go to another one. */
+    /** Returns the source ports of connections that must stay on their member although their slots move. */
     SortedSet<Integer> handedOver() {
         return handedOver;
     }
 
-    /** Returns what was not foretold of what became of the connections in a round; empty if all was. */
+    /** Returns the differences between a round and the prediction. */
     List<String> complaints(Round round) {
         SortedSet<Integer> broken = new TreeSet<>(round.broken().keySet());
         SortedSet<Integer> survived = new TreeSet<>(lost);
@@ -95,7 +94,7 @@ final class Prediction {
                 .toList();
     }
 
-    /** Returns pool, version, and what becomes of how many connections. */
+    /** Returns the pool, its algorithm and the predicted counts. */
     @Override
     public String toString() {
         return "%s (version %d): %d broken with their member, %d stayed, the slots of %d of them went to another one"

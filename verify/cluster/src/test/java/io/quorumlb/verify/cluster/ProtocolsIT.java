@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Listeners of every kind over both versions of IP, with real packets; UDP probes of real members. */
+/** Tests every kind of listener over IPv4 and IPv6 with real packets, and UDP probes of real members. */
 @ClusterTest
 @Order(2)
 final class ProtocolsIT {
@@ -30,10 +30,10 @@ final class ProtocolsIT {
     private static final String PORTS = FIRST_PORT + "-" + (FIRST_PORT + REQUESTS - 1);
     private static final int DNS = 53;
     private static final Duration SOON = Duration.ofSeconds(15);
-    /** Of a member that was created without one. */
+    /** The default weight of a member. */
     private static final int WEIGHT = 100;
 
-    /** A pool of each version of IP that has a UDP listener beside the one of HTTP. */
+    /** Uses one pool per address family that has both a UDP and an HTTP listener. */
     @ParameterizedTest
     @EnumSource(names = {"WEB2", "WEB6"})
     void tcpAndUdpGoWhereTheHashSaysThroughEachNode(SitePool pool, Site site) {
@@ -72,8 +72,8 @@ final class ProtocolsIT {
     }
 
     /**
-     * A member address of its own: all ports, and any protocol, leave no reply for another listener. {@code RealPacketsTest} shows
-     * these kinds on one switch.
+     * Uses a separate member address, because these listeners claim all of a member's replies. {@code RealPacketsTest} covers them on
+     * one switch.
      */
     @Tag("long")
     @ParameterizedTest
@@ -92,7 +92,7 @@ final class ProtocolsIT {
                     Traffic traffic = send(site, target(vip, port));
                     assertEquals(REQUESTS, traffic.members().getOrDefault("be1", 0), kind + ": " + traffic);
                 }
-                // A busy node may answer too late to know: that is no refusal.
+                // A busy node may time out instead of rejecting, so retry.
                 Waiting.start().until("a second listener is refused", SOON, () -> {
                     Container.Output second =
                             setup.lbctl("listener", "create", "second", target(vip, 80), "--pool", "wide");
@@ -209,7 +209,7 @@ final class ProtocolsIT {
         return Traffic.send(site.container("client"), target, "--count", "2", "--timeout", "1");
     }
 
-    /** Waits for routes and flows of something new on all nodes: as many requests as make each node likely to be met. */
+    /** Waits until a new listener works on all nodes, with enough requests to be likely to reach each one. */
     private static void awaitAnswer(Site site, String target) {
         Waiting.start().until(target + " answers", SOON, () -> {
             Traffic traffic = Traffic.send(site.container("client"), target, "--count", "30", "--timeout", "1");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Two of three machines are lost; the last one goes on alone, and the others come back to it later, as the runbook has it. */
+/** Tests the documented recovery from a permanent loss of quorum, and the return of the lost nodes. */
 @ClusterTest
 @Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -45,7 +45,7 @@ final class RecoveredClusterIT {
         for (String node : lost) {
             Container back = site.container(node);
             back.start();
-            // Its log is that of another cluster now.
+            // Its Raft log now belongs to another cluster identity.
             awaitWords(last, "node '%s' has another log".formatted(node), "lbctl", "doctor");
             last.run("lbctl", "node", "add", node, "--address", site.api(node).address());
             back.run("/opt/site/controller", "stop");

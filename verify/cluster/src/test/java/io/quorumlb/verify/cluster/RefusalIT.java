@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is wrong is refused clearly and changes nothing. */
+/** Tests that invalid configurations, requests and peers are rejected clearly and change nothing. */
 @ClusterTest
 @Tag("long")
 @Order(7)
@@ -99,7 +99,7 @@ final class RefusalIT {
         } finally {
             channel.shutdownNow();
         }
-        // The page of the metrics is made once a second.
+        // Metrics are rendered once a second.
         Waiting.start().until("two refusals more than " + counted, Duration.ofSeconds(5), () -> {
             double now = refused(site);
             return now == counted + 2 ? Optional.empty() : Optional.of(Double.toString(now));
@@ -112,7 +112,7 @@ final class RefusalIT {
         StreamObserver<GossipRequest> stream = PeerServiceGrpc.newStub(channel).gossip(new StreamObserver<>() {
             @Override
             public void onNext(GossipResponse response) {
-                // Only the end counts.
+                // Only the final status matters.
             }
 
             @Override
@@ -164,7 +164,7 @@ final class RefusalIT {
             random.nextBytes(garbage);
             send(site.api(NODE).address(), port, garbage);
         }
-        // A length of 2 GB that never comes, and a client that says nothing.
+        // A 2 GB length prefix without a body, and a client that sends nothing.
         send(site.api(NODE).address(), port, new byte[] {0x7f, -1, -1, -1, 0, 0});
         send(site.api(NODE).address(), port, new byte[0]);
         assertUnchanged(site, before);
@@ -177,7 +177,7 @@ final class RefusalIT {
             out.write(bytes);
             out.flush();
         } catch (IOException _) {
-            // Being cut off in the middle is a good answer to garbage.
+            // Closing the connection is a valid response to garbage.
         }
     }
 

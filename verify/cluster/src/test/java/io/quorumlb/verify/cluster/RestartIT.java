@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Everything restarts at once while one member is dead: what simulated clusters and {@code RatisRecoveryTest} show, on machines. */
+/** Tests a simultaneous restart of all hosts while one member is dead. The simulation and {@code RatisRecoveryTest} cover it too. */
 @ClusterTest
 @Tag("long")
 @Order(6)
@@ -29,7 +29,7 @@ final class RestartIT {
         try {
             site.container("be1").stop(0);
             site.awaitInstalled(Waiting.start(), Site.NODES, Site.WITHOUT_BE1, DETECTION);
-            // A node that comes back late hastens that, by a generation more.
+            // Otherwise a node that returns late would settle the handover with an extra generation.
             site.settleHandovers(Site.WITHOUT_BE1);
             List<Long> generations = generations(site);
             var since = Waiting.start();
@@ -65,7 +65,7 @@ final class RestartIT {
         Figures.say("revived member: back after %s", Figures.millis(back));
     }
 
-    /** The nodes stop first: if they saw the members go they would rightly commit that. */
+    /** Stops the nodes first. Otherwise they would see the members fail and commit that. */
     private static void restart(Site site) {
         List<String> all =
                 Stream.of(Site.NODES, LIVING_PEERS).flatMap(List::stream).toList();
@@ -83,7 +83,7 @@ final class RestartIT {
                 .join();
     }
 
-    /** A switch that does not answer yet forwards nothing. */
+    /** A switch that does not respond yet forwards nothing. */
     private static boolean ownedByDead(Site site, String node) {
         Container.Output dump = site.container(node).exec("ovs-ofctl", "-O", "OpenFlow15", "dump-flows", "br-lb");
         return dump.status() == 0

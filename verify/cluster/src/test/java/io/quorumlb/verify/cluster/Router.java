@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The ECMP router of the site. */
+/** The lab's ECMP router. */
 final class Router {
     private static final Pattern HOP = Pattern.compile("via (?:10\\.10\\.0\\.1|fd00:10::1)([1-4])\\b");
     private static final Pattern FRAME = Pattern.compile("(?<source>[0-9a-f:]{17}) > (?<destination>[0-9a-f:]{17})");
@@ -33,7 +33,7 @@ final class Router {
         return nodes;
     }
 
-    /** Sends everything for the VIPs to one node, by routes that are better than the learned ones. */
+    /** Routes all VIP traffic to one node, overriding the BGP routes. */
     void pin(String node) {
         for (SitePool pool : SitePool.values()) {
             container.run("ip", family(pool), "route", "replace", pool.vip(), "via", uplink(pool, node), "metric", "1");

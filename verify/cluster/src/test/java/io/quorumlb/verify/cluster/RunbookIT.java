@@ -42,28 +42,28 @@ final class RunbookIT {
             "operations/recovery");
 
     private static final Path SITE = LabScript.ROOT.resolve("docs/examples/compose.yaml");
-    /** A line to copy, or what stands between backquotes. */
+    /** Matches a command on its own line or between backquotes. */
     private static final Pattern COMMAND = Pattern.compile("(?m)^ *(lbctl .*)$|`((?:lbctl|ovs-ofctl) [^`\n]+)`");
 
-    /** Files and contexts of these commands are there, and go with it. */
+    /** The scratch directory for the files that the commands create. */
     private static final String HERE = "mkdir -p /run/runbook && cd /run/runbook && ";
 
-    /** Not typed here: who does it, or why not. */
+    /** Commands that this test skips, each with the reason or the test that covers it. */
     private static final List<Pattern> ELSEWHERE = List.of(
             // NodeChangesIT and MaintenanceIT
             Pattern.compile("lbctl node (add|replace|remove|maintenance) .*"),
             // HashesIT: all connections break
             Pattern.compile("lbctl cluster slot-function .*"),
-            // goes on for ever
+            // never ends
             Pattern.compile("lbctl watch"),
-            // lead this node's lbctl elsewhere
+            // would point this node's lbctl at another cluster
             Pattern.compile("lbctl (--context|config) .*"));
 
     /**
-     * What stands for something of the reader's, and what it is here.
+     * A placeholder in the manual and its value in this test.
      *
-     * @param words as the page has them
-     * @param here as they are typed
+     * @param words matches the placeholder
+     * @param here the replacement
      */
     private record Word(Pattern words, String here) {
         static Word of(String words, String here) {
@@ -73,14 +73,11 @@ final class RunbookIT {
 
     private static final List<Word> WORDS = List.of(
             Word.of("\\s+#.*", ""),
-            Word.of("\\[:?[A-Z]+]", ""),
             Word.of("--csr node", "--csr n1/node"),
             Word.of("POOL/MEMBER", "tried/be1"),
             Word.of("\\bweb\\b|\\bweb(?=-tls|2)|\\bPOOL\\b|\\bLISTENER\\b|\\bOLD\\b", "tried"),
             Word.of("NEW VIP", "tried-new 10.99.0.22"),
             Word.of("NAME VIP", "tried-udp 10.99.0.21"),
-            Word.of("MEMBER\\.\\.\\.", "10.20.0.2:80 10.20.0.3:80"),
-            Word.of("PROTOCOL CLIENT VIP", "tcp 10.40.0.10:12345 10.99.0.10:80"),
             Word.of("NODE:7403", "https://172.30.0.12:7403"),
             Word.of("\\bMAC\\b", "none"),
             Word.of("NEW-ADDRESS", "10.20.0.3:8101"),
@@ -125,7 +122,7 @@ final class RunbookIT {
                     continue;
                 }
                 Container.Output said = node.exec("bash", "-c", HERE + "REVISION=" + revision + "; " + command);
-                // A sentence may name a command without all that it takes.
+                // Prose may name a command without its required arguments.
                 if (said.status() > 1 && !said.err().matches("(?s).*([Mm]issing required|is missing).*")) {
                     wrong.add("%s: %d %s".formatted(command, said.status(), said.err()));
                 } else if (said.status() == 1) {

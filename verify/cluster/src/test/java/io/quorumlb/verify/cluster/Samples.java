@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Times of one kind.
+ * A series of measured durations.
  *
- * @param name what was timed
+ * @param name the measured operation
  * @param times at least one, in the order of measuring
  */
 record Samples(String name, List<Duration> times) {
@@ -15,7 +15,7 @@ record Samples(String name, List<Duration> times) {
         times = List.copyOf(times);
     }
 
-    /** Returns the time that the given share of all does not exceed, nearest rank, in milliseconds. */
+    /** Returns a percentile, given as a fraction, by nearest rank in milliseconds. */
     double millis(double share) {
         List<Duration> sorted = new ArrayList<>(times);
         sorted.sort(null);

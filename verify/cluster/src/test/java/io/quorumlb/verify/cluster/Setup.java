@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a test makes with lbctl, deleted again in the opposite order. */
+/** Objects that a test creates with lbctl. Closing deletes them in reverse order. */
 final class Setup implements AutoCloseable {
     private final Container node;
     private final List<List<String>> undo = new ArrayList<>();
@@ -15,13 +15,13 @@ final class Setup implements AutoCloseable {
     }
 
     Container.Output lbctl(String... arguments) {
-        // What is asked counts, not how busy the machine is.
+        // Allow for a busy host.
         List<String> command = new ArrayList<>(List.of("lbctl", "--timeout", "30s"));
         command.addAll(List.of(arguments));
         return node.exec(command.toArray(String[]::new));
     }
 
-    /** Creates an object; the name of a member is that of its pool, a slash and its own, which follows again. */
+    /** Creates an object. For a member, the name is POOL/MEMBER and the arguments repeat the member's name. */
     void make(String noun, String name, String... arguments) {
         List<String> command = new ArrayList<>(List.of(noun, "create"));
         if (!noun.equals("member")) {

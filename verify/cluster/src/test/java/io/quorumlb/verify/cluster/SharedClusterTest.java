@@ -10,8 +10,8 @@ import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * A class of tests that take a {@link Site} at the same time as others like it. Pools and VIPs that it changes are its own;
- * the site's pools, nodes and members it leaves as they are.
+ * Marks tests that share the {@link Site} with other such tests. They change only their own pools and VIPs, and leave the lab's
+ * pools, nodes and members alone.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -20,9 +20,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.testcontainers.DockerClientFactory;
 
 /**
- * The running site. Made by {@code cluster-compose/up} (which leaves a site that is right as it is) and removed again
- * only if it did not exist before; {@code QUORUMLB_KEEP_SITE=1} keeps it. With {@code QUORUMLB_SITE_AS_IS=1} the tests
- * take the site that runs, whatever its images were built from.
+ * The running lab. {@code cluster-compose/up} creates it, and it is removed afterwards unless it existed before or
+ * {@code QUORUMLB_KEEP_SITE=1} is set. With {@code QUORUMLB_SITE_AS_IS=1} the tests use the running lab without rebuilding its
+ * images.
  */
 final class Site implements AutoCloseable {
     static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -40,10 +40,10 @@ final class Site implements AutoCloseable {
     /** Member be2 is out of pool web only. */
     static final Tables WEB_WITHOUT_BE2 = ALL.withWeb("482eb2d115fcc6b5");
 
-    /** Time for the whole site to be right again after any test. */
+    /** The time allowed for the lab to recover after any test. */
     static final Duration RECOVERY = Duration.ofSeconds(80);
 
-    /** Longer than a node may be silent and still be counted on, shorter than its supervisor's patience. */
+    /** Long enough for a node to count as unreachable, but shorter than the watchdog's timeout. */
     private static final Duration SILENCE = Duration.ofSeconds(5);
 
     private final DockerClient docker = DockerClientFactory.instance().client();
@@ -59,7 +59,7 @@ final class Site implements AutoCloseable {
         NODES.forEach(node -> apis.put(node, new NodeApi(node)));
     }
 
-    /** Brings the site up and waits until it has converged. */
+    /** Starts the lab and waits until it has converged. */
     static Site up() {
         LabScript.run("cluster-compose/engine", "start");
         var site = new Site();
@@ -75,7 +75,7 @@ final class Site implements AutoCloseable {
         return site;
     }
 
-    /** Uses a site that is up already and takes nothing down. */
+    /** Attaches to a running lab, which is left running. */
     static Site running() {
         var site = new Site();
         if (!site.existed) {
@@ -85,7 +85,7 @@ final class Site implements AutoCloseable {
         return site;
     }
 
-    /** Lets members fail as often as the tests like; undone at the end if the site stays. */
+    /** Disables the flapping guard. It is restored on close if the lab stays up. */
     private void forgiveFlapping() {
         NodeApi node = api(leader());
         for (SitePool pool : SitePool.values()) {
@@ -137,7 +137,7 @@ final class Site implements AutoCloseable {
         return SwitchDump.of(container(node));
     }
 
-    /** Returns the flows of a node's switch once nothing has changed them for a second. */
+    /** Returns a node's flows once they have been unchanged for a second. */
     SwitchDump restingDump(String node) {
         var last = new AtomicReference<>(dump(node));
         var same = new AtomicReference<>(Waiting.start());
@@ -152,10 +152,10 @@ final class Site implements AutoCloseable {
     }
 
     /**
-     * Has all nodes take connections that they do not know for another node's, as they do five minutes after a change of slots: a node that
-     * falls silent for a moment hastens that. Until then a node that leaves costs some connections.
+     * Moves all handovers to their second phase, which normally starts five minutes after a change, by pausing a controller briefly.
+     * During the first phase, a node that leaves traffic breaks some connections.
      *
-     * @param tables what the nodes have installed meanwhile
+     * @param tables the tables that the nodes have installed
      */
     void settleHandovers(Tables tables) {
         Container node = container(others(leader()).getLast());
@@ -186,7 +186,7 @@ final class Site implements AutoCloseable {
         return leaders.first();
     }
 
-    /** Complains unless the node itself says that its switch holds the tables and that they are what is committed. */
+    /** Returns a mismatch unless the node reports these tables as both installed and committed. */
     Optional<String> installed(String node, Tables tables) {
         NodeReport report = api(node).report();
         boolean so = Tables.installed(report).equals(tables)
@@ -197,7 +197,7 @@ final class Site implements AutoCloseable {
         return so ? Optional.empty() : Optional.of(node + " says " + report.getPoolsList());
     }
 
-    /** Waits until each of the nodes says that it has installed the tables, then proves it by their switches. */
+    /** Waits until each node reports the tables as installed, then checks them against its switch. */
     Duration awaitInstalled(Waiting since, List<String> nodes, Tables tables, Duration deadline) {
         Duration took = since.until(
                 "tables " + tables + " on " + nodes,
@@ -215,7 +215,7 @@ final class Site implements AutoCloseable {
         return took;
     }
 
-    /** Waits until every node answers for its own gateway addresses: one that was away is given them back after a while. */
+    /** Waits until every gateway address is back on its preferred owner. */
     void awaitGatewaysAtHome() {
         Waiting.start()
                 .until(
@@ -261,7 +261,7 @@ final class Site implements AutoCloseable {
                 .orElse("");
     }
 
-    /** Undoes whatever a test, or one that was interrupted, has left behind in the containers. */
+    /** Reverts the container faults that a finished or interrupted test left behind. */
     void heal() {
         router().unpin();
         docker.listContainersCmd()
@@ -277,7 +277,7 @@ final class Site implements AutoCloseable {
                 });
     }
 
-    /** Enables every member and gives it its weight again, whatever a test has left behind. */
+    /** Enables every member and restores its weight. */
     void restoreMembers() {
         Waiting.start().until("all members are as they were", RECOVERY, () -> {
             NodeApi node = api(leader());
@@ -286,7 +286,7 @@ final class Site implements AutoCloseable {
         });
     }
 
-    /** Makes the site anew, without the data that it had; a further compose file says what is other than usual. */
+    /** Recreates the lab without its data, with an additional compose file. */
     void remake(String override) {
         LabScript.run("cluster-compose/compose", "down", "--volumes");
         String overrides = System.getenv().getOrDefault("QUORUMLB_OVERRIDES", "") + " " + override;
@@ -295,15 +295,14 @@ final class Site implements AutoCloseable {
     }
 
     /**
-     * Makes one node anew if another image or configuration is there for it; its data stays.
+     * Recreates one node's container if its image or configuration has changed, and keeps its data.
      *
-     * @param peerTls how it speaks with the other nodes, as its configuration says it
+     * @param peerTls the value of {@code peers.tls}
      */
     void replace(String node, String peerTls) {
         LabScript.run(Map.of("QUORUMLB_PEER_TLS", peerTls), "cluster-compose/compose", "up", "-d", "--no-deps", node);
     }
 
-    /** Runs a script of the repository to its end and passes on what it says. */
     @Override
     public void close() {
         boolean stays = existed || System.getenv("QUORUMLB_KEEP_SITE") != null;

@@ -14,7 +14,7 @@ import java.security.cert.CertificateFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** What {@code cluster-compose/access} has made for clients of the site. */
+/** The client credentials that {@code cluster-compose/access} creates for the lab. */
 final class SiteAccess {
     private static final Path DIRECTORY = Repository.ROOT.resolve("cluster-compose/.state/access");
 
@@ -25,7 +25,7 @@ final class SiteAccess {
         return DIRECTORY.resolve(name);
     }
 
-    /** Returns what makes a client the site's administrator. */
+    /** Returns the admin's credentials. */
     static ChannelCredentials administrator() {
         try {
             return trusting()
@@ -38,7 +38,7 @@ final class SiteAccess {
         }
     }
 
-    /** Returns what makes a client one of the site's nodes for the others. */
+    /** Returns a node's peer credentials. */
     static ChannelCredentials node(String name) {
         try {
             return trusting()
@@ -51,7 +51,7 @@ final class SiteAccess {
         }
     }
 
-    /** Returns what makes a client trust the site's nodes, and leaves open who it is. */
+    /** Returns credentials that trust the lab's nodes but present no client certificate. */
     static ChannelCredentials nobody() {
         try {
             return trusting().build();
@@ -65,7 +65,7 @@ final class SiteAccess {
                 .trustManager(DIRECTORY.resolve("ca.crt").toFile());
     }
 
-    /** Returns the same for other clients. */
+    /** Returns the same trust as an SSL context, for HTTP clients. */
     static SSLContext context() throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.extension.ExtensionContext.StoreScope;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** Gives tests the site: brought up once, converged before each test, made right again after each that had it alone. */
+/** Provides the lab to tests. Starts it once, waits for convergence before each test, and heals it after each exclusive test. */
 final class SiteExtension implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, ParameterResolver {
-    /** What tests lock: see {@link ClusterTest} and {@link SharedClusterTest}. */
+    /** The resource lock of {@link ClusterTest} and {@link SharedClusterTest}. */
     static final String SITE = "site";
 
     @Override
@@ -42,7 +42,7 @@ final class SiteExtension implements BeforeAllCallback, BeforeEachCallback, Afte
         return site(context);
     }
 
-    /** The store closes the site when the last test of the JVM has ended. */
+    /** The store closes the lab after the JVM's last test. */
     private static Site site(ExtensionContext context) {
         return context.getStore(StoreScope.LAUNCHER_SESSION, Namespace.create(SiteExtension.class))
                 .computeIfAbsent(Site.class, _ -> Site.up(), Site.class);

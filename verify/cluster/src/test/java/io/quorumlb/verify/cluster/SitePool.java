@@ -11,13 +11,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The site's pools: the same four members with weight 1, on a port and behind a VIP of its own each. */
+/** The lab's pools. Each has the same four members with weight 1, and its own port and VIP. */
 enum SitePool {
-    /** Under version 1 of the slot table. */
+    /** Uses algorithm 1. */
     WEB(1, "web", HashAlgoVersion.V1, "10.99.0.10", 8080, 1),
-    /** Under version 2. */
+    /** Uses algorithm 2. */
     WEB2(2, "web2", HashAlgoVersion.V2, "10.99.0.11", 8081, 5),
-    /** Under version 2, over IPv6. */
+    /** Uses algorithm 2, over IPv6. */
     WEB6(3, "web6", HashAlgoVersion.V2, "fd00:99::10", 8080, 9);
 
     static final int SLOTS = 1024;
@@ -45,7 +45,7 @@ enum SitePool {
         return id;
     }
 
-    /** Returns whether a pool is one of these: tests make others beside them. */
+    /** Returns whether the ID belongs to one of these pools. Tests create others. */
     static boolean isId(int poolId) {
         return Arrays.stream(values()).anyMatch(pool -> pool.id == poolId);
     }
@@ -66,7 +66,7 @@ enum SitePool {
         return IpAddress.parse(vip).family();
     }
 
-    /** Returns where clients connect, address:port. */
+    /** Returns the address:port to which clients connect. */
     String target() {
         return target(VIP_PORT);
     }
@@ -76,7 +76,7 @@ enum SitePool {
         return family() == IpFamily.IPV6 ? "[%s]:%d".formatted(vip, port) : "%s:%d".formatted(vip, port);
     }
 
-    /** Returns the address that the site's client has in the pool's version of IP. */
+    /** Returns the client's address in the pool's address family. */
     String client() {
         return family() == IpFamily.IPV6 ? "fd00:40::10" : "10.40.0.10";
     }
@@ -92,13 +92,13 @@ enum SitePool {
         return firstMember + Site.MEMBERS.indexOf(member);
     }
 
-    /** Returns the name of the member with the id, or a text that says there is none. */
+    /** Returns the name of the member with the ID, or a placeholder if there is none. */
     String memberName(int memberId) {
         int index = memberId - firstMember;
         return index >= 0 && index < Site.MEMBERS.size() ? Site.MEMBERS.get(index) : "no member " + memberId;
     }
 
-    /** Builds the table in which all members take traffic but those that are gone. */
+    /** Builds the table in which all members except the given ones are eligible. */
     SlotTable tableWithout(List<String> gone) {
         List<TableMember> members = new ArrayList<>();
         for (String member : Site.MEMBERS) {

@@ -6,7 +6,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.hash.SlotFormula;
 import io.quorumlb.ovs.hash.Tuple;
 
-/** The slot that a connection's packets get, by the site's slot function as it was when these tests began. */
+/** Computes a packet's slot with the slot function that the lab had when the tests started. */
 final class SlotPrediction {
     static final int TCP = Tuple.TCP;
     static final int UDP = Tuple.UDP;

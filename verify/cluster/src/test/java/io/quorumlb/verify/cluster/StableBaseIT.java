@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whose connections break when a member fails and when it comes back, under version 1 and version 2 of the slot table,
- * on real traffic: each of a thousand to each VIP is compared with its prediction.
+ * Tests which connections break when a member fails and returns, under both slot table algorithms. Compares each of a thousand
+ * real connections per VIP with its prediction.
  */
 @ClusterTest
 @Tag("long")
@@ -57,7 +57,7 @@ final class StableBaseIT {
             } finally {
                 site.container(MEMBER).unpause();
             }
-            // The tables of before are back, as all three switches prove: nobody who stayed is touched.
+            // The previous tables are back on all three switches, and the surviving connections are unaffected.
             site.awaitConverged(Site.ALL, RETURN);
             assertAllAnswer(web.kept(), toWeb.ask());
             assertAllAnswer(web2.kept(), toWeb2.ask());

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What keeps a controller from its work for a moment costs no leadership: an election would have begun another term. For another time than
- * ten minutes: {@code -Dquorumlb.busy=SECONDS}.
+ * Tests that CPU contention and a large configuration cause no election. {@code -Dquorumlb.busy=SECONDS} changes the default
+ * duration of ten minutes.
  */
 @ClusterTest
 @Tag("long")
@@ -30,10 +30,10 @@ final class SteadyLeaderIT {
     private static final Duration BUSY = Duration.ofSeconds(Long.getLong("quorumlb.busy", 600));
     private static final int BUSY_PROGRAMS = 2;
     private static final int MANY_POOLS = 500;
-    /** A longest stop is forgotten after a minute or more. */
+    /** The polling interval. The maximum GC pause metric decays after a minute or more. */
     private static final Duration LOOK = Duration.ofSeconds(20);
 
-    /** Who leads since which election. */
+    /** A leader and its term. */
     private record Lead(String leader, long term) {
         static Lead of(Site site) {
             String leader = site.leader();
@@ -63,7 +63,7 @@ final class SteadyLeaderIT {
     @Test
     void theLeaderStaysWithTenThousandMembers(Site site) {
         Lead before = Lead.of(site);
-        // The rest of what it measures needs no large site.
+        // Keeps the other parts of the benchmark small.
         CompletableFuture<Void> members = CompletableFuture.runAsync(() -> LabScript.run(
                 "verify/benchmarks/bench-api", "--seconds", "20", "--pools", "2", "--members", "2", "--flips", "2"));
         SortedMap<String, Double> pools = new TreeMap<>();
@@ -91,7 +91,7 @@ final class SteadyLeaderIT {
         assertEquals(before, after);
     }
 
-    /** Returns the values of a meter on a page of metrics. */
+    /** Returns the values of a metric from a scrape. */
     private static List<Double> values(String page, String meter) {
         return page.lines()
                 .filter(line -> line.startsWith(meter + "{"))

@@ -16,7 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Writes through one node twenty times a second, whether the last one is answered or not, until it is closed. */
+/** Writes through one node twenty times a second until closed, without waiting for responses. */
 final class SteadyWrites implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofMillis(50);
     private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -48,7 +48,7 @@ final class SteadyWrites implements AutoCloseable {
                 .getRevision();
     }
 
-    /** Returns the label as a node has it. */
+    /** Returns the label's value on a node. */
     static String read(NodeApi node) {
         return node.service(LIMIT).listPools(ListPoolsRequest.getDefaultInstance()).getPoolsList().stream()
                 .filter(pool -> pool.getName().equals(POOL))
@@ -57,7 +57,7 @@ final class SteadyWrites implements AutoCloseable {
                 .getLabelsOrDefault(LABEL, "");
     }
 
-    /** Takes the label away. */
+    /** Removes the label. */
     static void clear(NodeApi node) {
         var _ = node.service(LIMIT)
                 .setLabels(SetLabelsRequest.newBuilder()
@@ -86,7 +86,7 @@ final class SteadyWrites implements AutoCloseable {
         }
     }
 
-    /** Returns the writes that were answered, by their revisions. */
+    /** Returns the acknowledged writes by revision. */
     SortedMap<Long, String> answered() {
         return answered;
     }
@@ -95,7 +95,7 @@ final class SteadyWrites implements AutoCloseable {
         return failures;
     }
 
-    /** Returns how long so many percent of the writes took at most. */
+    /** Returns a percentile of the write latency. */
     Duration percentile(double percent) {
         List<Long> sorted = new ArrayList<>(tookMicros);
         sorted.sort(null);

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The flows of a node's switch as {@code ovs-ofctl} prints them: what is installed, told by a program that is not ours.
+ * The flows of a node's switch as {@code ovs-ofctl} prints them, independent of the product's own read-back.
  *
  * @param flows all flows
  */
@@ -53,7 +53,7 @@ record SwitchDump(List<Line> flows) {
      * @param table its table
      * @param packets packets that it has counted
      * @param match priority and match
-     * @param actions what it does
+     * @param actions its actions
      */
     record Line(long cookie, double seconds, int table, long packets, String match, String actions) {
         int kind() {
@@ -80,7 +80,7 @@ record SwitchDump(List<Line> flows) {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Asks the node's switch. */
+    /** Dumps the node's switch. */
     static SwitchDump of(Container node) {
         return parse(node.run("ovs-ofctl", "-O", "OpenFlow15", "dump-flows", "br-lb"));
     }
@@ -121,7 +121,7 @@ record SwitchDump(List<Line> flows) {
         return shares;
     }
 
-    /** Returns how many of the pool's slots have another owner in the other dump although nothing befell the one here. */
+    /** Returns the number of slots that changed owner although their owner was not the failed member. */
     static int collateral(SitePool pool, SwitchDump before, SwitchDump after, String gone) {
         SortedMap<Integer, Integer> later = after.owners(pool);
         return (int) before.owners(pool).entrySet().stream()
@@ -130,12 +130,12 @@ record SwitchDump(List<Line> flows) {
                 .count();
     }
 
-    /** Returns what each pool's slots amount to. */
+    /** Returns each pool's digest. */
     Tables tables() {
         return Tables.of(this::digest);
     }
 
-    /** Returns the digest of the pool's slots, computed here as docs/maglev.md says. */
+    /** Returns the digest of the pool's slots, computed independently from docs/internals/maglev.md. */
     private String digest(SitePool pool) {
         SortedMap<Integer, Integer> owners = owners(pool);
         var bytes = new ByteArrayOutputStream();
@@ -155,7 +155,7 @@ record SwitchDump(List<Line> flows) {
         }
     }
 
-    /** Version 2 names the owners by where the switch sends their packets, in the order of these texts. */
+    /** Algorithm 2 identifies owners by their address:port, in sorted order. */
     private void writeByKeys(SitePool pool, SortedMap<Integer, Integer> owners, DataOutputStream out)
             throws IOException {
         SortedMap<Integer, String> translations = translations();

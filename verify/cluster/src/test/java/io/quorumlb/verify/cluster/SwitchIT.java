@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A switch that restarts, and a controller that starts where nobody leads. */
+/** Tests an Open vSwitch restart, and controllers that restart or freeze without a leader. */
 @ClusterTest
 @Order(5)
 final class SwitchIT {
     private static final Duration BACK = Duration.ofSeconds(60);
-    /** The watchdog waits ten seconds for a confirmation. */
+    /** The watchdog waits ten seconds for a lease renewal. */
     private static final Duration LAPSED = Duration.ofSeconds(15);
-    /** A minute and more by {@code -Dquorumlb.leaderless=60}. */
+    /** {@code -Dquorumlb.leaderless=60} tests a longer period. */
     private static final Duration LEADERLESS = Duration.ofSeconds(Integer.getInteger("quorumlb.leaderless", 6));
 
     @Test
@@ -54,7 +54,7 @@ final class SwitchIT {
         String node = Site.others(site.leader()).getFirst();
         List<String> others = Site.others(node);
         Container container = site.container(node);
-        // A handover that settles meanwhile, or a gateway that comes home, would be a change of its own.
+        // A handover that settles or a gateway that returns meanwhile would change flows.
         site.settleHandovers(Site.ALL);
         site.awaitGatewaysAtHome();
         site.restingDump(node);

@@ -5,7 +5,7 @@ import io.quorumlb.proto.v1.PoolReport;
 import java.util.function.Function;
 
 /**
- * The tables of the site's pools: the first 16 hexadecimal digits of each digest, empty where there is none.
+ * The digests of the lab's pools, each shortened to 16 hexadecimal digits. A missing digest is empty.
  *
  * @param web of pool web
  * @param web2 of pool web2
@@ -14,7 +14,7 @@ import java.util.function.Function;
 record Tables(String web, String web2, String web6) {
     private static final int DIGITS = 16;
 
-    /** Asks for each pool's digest and shortens it. */
+    /** Collects and shortens each pool's digest. */
     static Tables of(Function<SitePool, String> digest) {
         return new Tables(
                 shortened(digest.apply(SitePool.WEB)),
@@ -22,7 +22,7 @@ record Tables(String web, String web2, String web6) {
                 shortened(digest.apply(SitePool.WEB6)));
     }
 
-    /** Returns what a node says its switch holds. */
+    /** Returns the installed digests from a node's report. */
     static Tables installed(NodeReport report) {
         return of(pool -> report.getPoolsList().stream()
                 .filter(one -> one.getPoolId() == pool.id())

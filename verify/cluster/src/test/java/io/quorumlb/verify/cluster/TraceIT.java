@@ -20,8 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What the nodes say that they would do with packets is what becomes of them. The last of all: a node whose flows were
- * fought over repairs slowly for a minute.
+ * Tests that packet traces match real forwarding. Runs late, because a node with contested flows repairs slowly for a minute.
  */
 @ClusterTest
 @Tag("long")
@@ -29,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class TraceIT {
     private static final int FIRST_PORT = 27_000;
 
-    /** Of each of four kinds. */
+    /** Packets per test case. */
     private static final int PACKETS = 15;
 
     private static final Duration ANSWER = Duration.ofSeconds(5);
@@ -92,7 +91,7 @@ final class TraceIT {
         int other = before.getTraces(0).getFound().getMemberId() % Site.MEMBERS.size() + 1;
         String wrong = "table=11,priority=100,reg0=%d,reg1=%d,actions=set_field:%d->reg2,goto_table:13"
                 .formatted(SitePool.WEB.id(), slot, other);
-        // The controller puts it right within milliseconds, until it sees that somebody fights it.
+        // The controller repairs the flow within milliseconds, until it throttles contested repairs.
         site.container(PLANTED).shell("""
                         touch /tmp/planting
                         (for i in {1..400}; do

@@ -12,17 +12,17 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * What became of connections from the client to a VIP.
+ * The results of client connections to a VIP.
  *
- * @param connections how many were opened
- * @param answered how many got their answer
- * @param lost how many did not
- * @param lostFor from the start of the first lost one to the start of the last of that burst, gaps below one second
- * @param retransmits packets that TCP had to send again on those that were answered
- * @param members answers by member
+ * @param connections the number of connections opened
+ * @param answered the number that got a response
+ * @param lost the number that did not
+ * @param lostFor the length of the first burst of losses, with gaps below one second
+ * @param retransmits TCP retransmissions on the successful connections
+ * @param members responses by member
  * @param errors losses by reason
- * @param memberByPort who answered, by source port
- * @param each every connection, in the order of their ends
+ * @param memberByPort the responding member, by source port
+ * @param each every connection, in order of completion
  */
 record Traffic(
         int connections,
@@ -37,10 +37,10 @@ record Traffic(
     /**
      * One connection.
      *
-     * @param startedAt seconds since 1970, by the machine's clock
-     * @param lost true if it got no answer
-     * @param millis until it had its answer whole; 0 if it was lost
-     * @param retransmits packets that the client had to send again
+     * @param startedAt seconds since the Unix epoch, by the host's clock
+     * @param lost whether it got no response
+     * @param millis the time until the response was complete; 0 if it was lost
+     * @param retransmits the client's retransmissions
      */
     record Connection(double startedAt, boolean lost, double millis, int retransmits) {}
 
@@ -106,8 +106,8 @@ record Traffic(
     }
 
     /**
-     * Returns for how long connections began that had to send again, without a pause as long as this. A switch that forwards nothing for
-     * a while shows in all that begins meanwhile; a busy machine delays what is under way at one moment.
+     * Returns the longest run of connections with retransmissions whose start times are less than {@code pause} apart. A forwarding
+     * gap affects every connection that starts during it, whereas a busy host delays only those in flight at one moment.
      */
     Duration sentAgainFor(Duration pause) {
         double longest = 0;
@@ -128,7 +128,7 @@ record Traffic(
         return each.stream().filter(connection -> connection.retransmits() > 0).mapToDouble(Connection::startedAt);
     }
 
-    /** Says when packets were sent that had to be sent again, by the clock of the nodes' logs. */
+    /** Formats the time range of the retransmissions, for comparison with the nodes' logs. */
     private String again() {
         DoubleSummaryStatistics times = sentAgain().summaryStatistics();
         return times.getCount() == 0 ? "" : " (from %s to %s)".formatted(clock(times.getMin()), clock(times.getMax()));

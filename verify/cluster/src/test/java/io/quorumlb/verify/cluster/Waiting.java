@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** Waits for facts by asking again until a deadline, and says how long it took. */
+/** Polls a condition until a deadline, and measures the elapsed time. */
 final class Waiting {
     private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
     private static final long PAUSE_NANOS_MAX = Duration.ofMillis(250).toNanos();
@@ -25,14 +25,14 @@ final class Waiting {
     }
 
     /**
-     * Asks until there is nothing more to complain about, ever more seldom: each question is work for the site, many start a process in
-     * a container. What is returned is right to a fiftieth.
+     * Polls until the condition holds. The interval grows, because many checks start a process in a container. The result is accurate
+     * to 2%.
      *
-     * @param what the fact waited for, for the message
-     * @param deadline limit since the start
-     * @param complaint what is not so yet, empty once it is so; a failing question is a complaint too
-     * @return time from the start until the first question that was answered well
-     * @throws AssertionError at the deadline, with the last complaint
+     * @param what the condition, for the failure message
+     * @param deadline the limit, measured from the start
+     * @param complaint returns the mismatch, or empty once the condition holds; an exception counts as a mismatch
+     * @return the time from the start until the first successful check
+     * @throws AssertionError at the deadline, with the last mismatch
      */
     Duration until(String what, Duration deadline, Supplier<Optional<String>> complaint) {
         while (true) {
@@ -53,7 +53,7 @@ final class Waiting {
         }
     }
 
-    /** Asserts that there is nothing to complain about, again and again until the time since the start has passed. */
+    /** Asserts the condition repeatedly until the given time has passed since the start. */
     void always(String what, Duration time, Supplier<Optional<String>> complaint) {
         do {
             Optional<String> wrong = ask(complaint);
@@ -69,7 +69,7 @@ final class Waiting {
         try {
             return complaint.get();
         } catch (RuntimeException e) {
-            // A node that is paused, dead or starting answers later.
+            // A paused, dead or starting node responds later.
             return Optional.of(e.toString());
         }
     }

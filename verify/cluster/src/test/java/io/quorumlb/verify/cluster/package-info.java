@@ -1,4 +1,4 @@
-/** The real site: three nodes, real switches, real packets. Each test leaves it as it found it. */
+/** Tests against the container lab, with real switches and packets. Each test restores the lab's state. */
 @NullMarked
 package io.quorumlb.verify.cluster;
 
