@@ -21,7 +21,7 @@ final class DetectionBench implements AutoCloseable {
     /** Each fault starts at a random point of the one-second probe interval. */
     private static final int PHASE_MILLIS = 1000;
 
-    private final Site site = Site.running();
+    private final Lab lab = Lab.running();
     private final Random random = new Random(1);
 
     /** The failure modes of a member. */
@@ -70,8 +70,8 @@ final class DetectionBench implements AutoCloseable {
     private Samples measure(Fault fault, int times) {
         List<Duration> spans = new ArrayList<>();
         for (int i = 0; i < times; i++) {
-            site.awaitConverged(Site.ALL, LIMIT);
-            var traffic = site.trafficMeanwhile("--rate", "500", "--seconds", "6.5", "--timeout", "1");
+            lab.awaitConverged(Lab.ALL, LIMIT);
+            var traffic = lab.startTraffic("--rate", "500", "--seconds", "6.5", "--timeout", "1");
             LockSupport.parkNanos(
                     Duration.ofMillis(500 + random.nextInt(PHASE_MILLIS)).toNanos());
             LabScript.run("chaos/" + fault.script, MEMBER, FAULT_SECONDS);
@@ -81,7 +81,7 @@ final class DetectionBench implements AutoCloseable {
                     "%s %d of %d: lost for %d ms; %s%n",
                     name(fault), i + 1, times, seen.lostFor().toMillis(), seen);
         }
-        site.awaitConverged(Site.ALL, LIMIT);
+        lab.awaitConverged(Lab.ALL, LIMIT);
         return new Samples(name(fault), spans);
     }
 
@@ -118,6 +118,6 @@ final class DetectionBench implements AutoCloseable {
 
     @Override
     public void close() {
-        site.close();
+        lab.close();
     }
 }

@@ -19,7 +19,7 @@ final class FailoverBench implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int USAGE = 64;
 
-    private final Site site = Site.running();
+    private final Lab lab = Lab.running();
     private final Random random = new Random(1);
 
     /**
@@ -46,7 +46,7 @@ final class FailoverBench implements AutoCloseable {
         }
         List<Samples> all = new ArrayList<>();
         try (var measure = new FailoverBench()) {
-            measure.site.awaitConverged(Site.ALL, LIMIT);
+            measure.lab.awaitConverged(Lab.ALL, LIMIT);
             measure.commits(counts.getOrDefault("--commits", 0), all);
             measure.detections(counts.getOrDefault("--detections", 0), all);
             measure.failovers(counts.getOrDefault("--failovers", 0), all);
@@ -61,13 +61,13 @@ final class FailoverBench implements AutoCloseable {
             // Probes run once a second, so freeze at a random point of the interval.
             LockSupport.parkNanos(random.nextInt(1_000_000_000));
             try {
-                var since = Waiting.start();
-                site.container("be1").pause();
-                times.add(site.awaitInstalled(since, Site.NODES, Site.WITHOUT_BE1, LIMIT));
+                var since = PollTimer.start();
+                lab.container("be1").pause();
+                times.add(lab.awaitInstalled(since, Lab.NODES, Lab.WITHOUT_BE1, LIMIT));
             } finally {
-                site.container("be1").unpause();
+                lab.container("be1").unpause();
             }
-            site.awaitConverged(Site.ALL, LIMIT);
+            lab.awaitConverged(Lab.ALL, LIMIT);
             System.err.printf(
                     "detection %d of %d: %d ms%n", i + 1, count, times.getLast().toMillis());
         }
@@ -78,16 +78,16 @@ final class FailoverBench implements AutoCloseable {
     private void failovers(int count, List<Samples> all) {
         List<Duration> times = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            String leader = site.leader();
-            NodeApi other = site.api(Site.others(leader).get(i % 2));
+            String leader = lab.leader();
+            NodeApi other = lab.api(Lab.others(leader).get(i % 2));
             try {
-                var since = Waiting.start();
-                site.container(leader).pause();
+                var since = PollTimer.start();
+                lab.container(leader).pause();
                 times.add(since.until("a write through " + other.node(), LIMIT, () -> written(other)));
             } finally {
-                site.container(leader).unpause();
+                lab.container(leader).unpause();
             }
-            site.awaitConverged(Site.ALL, LIMIT);
+            lab.awaitConverged(Lab.ALL, LIMIT);
             System.err.printf(
                     "failover %d of %d: %d ms%n", i + 1, count, times.getLast().toMillis());
         }
@@ -96,7 +96,7 @@ final class FailoverBench implements AutoCloseable {
 
     private static Optional<String> written(NodeApi node) {
         try {
-            node.weigh("be1", 1);
+            node.setWeight("be1", 1);
             return Optional.empty();
         } catch (StatusRuntimeException e) {
             return Optional.of(e.getStatus().toString());
@@ -105,10 +105,10 @@ final class FailoverBench implements AutoCloseable {
 
     /** Measures the time from a weight change until every switch has verified the new generation. */
     private void commits(int count, List<Samples> all) {
-        String leader = site.leader();
-        commits(count, site.api(leader), "leader", all);
-        commits(count, site.api(Site.others(leader).getFirst()), "follower", all);
-        site.awaitConverged(Site.ALL, LIMIT);
+        String leader = lab.leader();
+        commits(count, lab.api(leader), "leader", all);
+        commits(count, lab.api(Lab.others(leader).getFirst()), "follower", all);
+        lab.awaitConverged(Lab.ALL, LIMIT);
     }
 
     private void commits(int count, NodeApi node, String role, List<Samples> all) {
@@ -117,12 +117,12 @@ final class FailoverBench implements AutoCloseable {
         List<Duration> between = new ArrayList<>();
         try {
             for (int i = 0; i < count; i++) {
-                var since = Waiting.start();
-                long revision = node.weigh("be1", 2 - i % 2);
+                var since = PollTimer.start();
+                long revision = node.setWeight("be1", 2 - i % 2);
                 Duration committed = since.elapsed();
                 WaitForGenerationResponse verification = node.waitFor(revision, LIMIT);
                 Duration end = since.elapsed();
-                if (!verification.getProven() || verification.getProvenByCount() != Site.NODES.size()) {
+                if (!verification.getProven() || verification.getProvenByCount() != Lab.NODES.size()) {
                     throw new IllegalStateException(
                             "change %d was not verified by all nodes: %s".formatted(i, verification));
                 }
@@ -131,7 +131,7 @@ final class FailoverBench implements AutoCloseable {
                 between.add(end.minus(committed));
             }
         } finally {
-            node.weigh("be1", 1);
+            node.setWeight("be1", 1);
         }
         add(all, "weight set through the " + role + " -> committed", written);
         add(all, "weight set through the " + role + " -> verified by all three", verified);
@@ -174,6 +174,6 @@ final class FailoverBench implements AutoCloseable {
 
     @Override
     public void close() {
-        site.close();
+        lab.close();
     }
 }

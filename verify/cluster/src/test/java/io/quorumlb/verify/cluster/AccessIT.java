@@ -35,7 +35,7 @@ final class AccessIT {
     private static final Duration RENEWED = Duration.ofSeconds(15);
     private static final ListPoolsRequest POOLS = ListPoolsRequest.getDefaultInstance();
     private static final DrainMemberRequest DRAIN = DrainMemberRequest.newBuilder()
-            .setPool(SitePool.WEB.poolName())
+            .setPool(LabPool.WEB.poolName())
             .setMember("be1")
             .build();
 
@@ -43,22 +43,22 @@ final class AccessIT {
         return ControlServiceGrpc.newBlockingStub(channel).withDeadlineAfter(8, TimeUnit.SECONDS);
     }
 
-    private static HttpRequest.Builder call(Site site, String method) {
+    private static HttpRequest.Builder call(Lab lab, String method) {
         return HttpRequest.newBuilder(URI.create("https://%s:%d/quorumlb.v1.ControlService/%s"
-                        .formatted(site.api(NODE).address(), JSON_PORT, method)))
+                        .formatted(lab.api(NODE).address(), JSON_PORT, method)))
                 .timeout(Duration.ofSeconds(8))
                 .POST(BodyPublishers.noBody());
     }
 
     @Test
-    void whoDoesNotSayWhoItIsIsRefusedOnBothPorts(Site site) throws Exception {
-        ManagedChannel channel = site.api(NODE).channel(SiteAccess.nobody());
+    void whoDoesNotSayWhoItIsIsRefusedOnBothPorts(Lab lab) throws Exception {
+        ManagedChannel channel = lab.api(NODE).channel(LabCredentials.anonymous());
         try (HttpClient client =
-                HttpClient.newBuilder().sslContext(SiteAccess.context()).build()) {
+                HttpClient.newBuilder().sslContext(LabCredentials.context()).build()) {
             StatusRuntimeException refused = assertThrows(
                     StatusRuntimeException.class, () -> api(channel).listPools(POOLS));
             assertEquals(Status.Code.UNAUTHENTICATED, refused.getStatus().getCode(), refused::getMessage);
-            var answer = client.send(call(site, "ListPools").build(), HttpResponse.BodyHandlers.ofString());
+            var answer = client.send(call(lab, "ListPools").build(), HttpResponse.BodyHandlers.ofString());
             assertEquals(401, answer.statusCode(), answer.body());
         } finally {
             channel.shutdownNow();
@@ -66,59 +66,59 @@ final class AccessIT {
     }
 
     @Test
-    void aViewerReadsAndDoesNotDrainAndTheAuditShowsIt(Site site) throws Exception {
-        ManagedChannel channel = site.api(NODE).channel(SiteAccess.nobody());
+    void aViewerReadsAndDoesNotDrainAndTheAuditShowsIt(Lab lab) throws Exception {
+        ManagedChannel channel = lab.api(NODE).channel(LabCredentials.anonymous());
         try {
             Metadata headers = new Metadata();
             headers.put(
                     Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
-                    "Bearer " + SiteAccess.viewerToken());
+                    "Bearer " + LabCredentials.viewerToken());
             ControlServiceBlockingStub viewer =
                     api(channel).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
-            assertEquals(SitePool.values().length, viewer.listPools(POOLS).getPoolsCount());
+            assertEquals(LabPool.values().length, viewer.listPools(POOLS).getPoolsCount());
             StatusRuntimeException refused =
                     assertThrows(StatusRuntimeException.class, () -> viewer.drainMember(DRAIN));
             assertEquals(Status.Code.PERMISSION_DENIED, refused.getStatus().getCode(), refused::getMessage);
         } finally {
             channel.shutdownNow();
         }
-        String failed = site.container("n1").run("lbctl", "audit", "--failed", "--who", "viewer");
+        String failed = lab.container("n1").run("lbctl", "audit", "--failed", "--who", "viewer");
         assertTrue(failed.contains("DrainMember") && failed.contains("web/be1"), failed);
         assertTrue(failed.contains("PERMISSION_DENIED"), failed);
         try {
-            site.api(NODE).drain("be1");
-            String done = site.container("n3").run("lbctl", "audit", "--who", "admin");
+            lab.api(NODE).drain("be1");
+            String done = lab.container("n3").run("lbctl", "audit", "--who", "admin");
             assertTrue(done.contains("DrainMember") && done.contains("web/be1"), done);
         } finally {
-            site.api(NODE).enable("be1");
-            site.awaitConverged(Site.ALL, Site.RECOVERY);
+            lab.api(NODE).enable("be1");
+            lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
         }
     }
 
     @Test
-    void aCertificateIsExchangedUnderRunningCallsAndNoneFails(Site site) throws Exception {
-        String token = SiteAccess.viewerToken();
-        BigInteger before = shown(site, token);
+    void aCertificateIsExchangedUnderRunningCallsAndNoneFails(Lab lab) throws Exception {
+        String token = LabCredentials.viewerToken();
+        BigInteger before = shown(lab, token);
         LabScript.run("cluster-compose/access", "--renew", NODE);
         int calls = 0;
         BigInteger now = before;
         long end = System.nanoTime() + RENEWED.toNanos();
         while (now.equals(before) && System.nanoTime() < end) {
-            site.api(NODE).status();
-            now = shown(site, token);
+            lab.api(NODE).status();
+            now = shown(lab, token);
             calls++;
         }
         assertTrue(!now.equals(before), "%s still shows the old certificate after %s".formatted(NODE, RENEWED));
-        site.api(NODE).status();
-        Figures.say("certificate exchanged under %d calls on each port, none failed", calls);
+        lab.api(NODE).status();
+        Measurements.print("certificate exchanged under %d calls on each port, none failed", calls);
     }
 
     /** Returns the serial number of the certificate presented to a new connection. The call must succeed. */
-    private static BigInteger shown(Site site, String token) throws Exception {
+    private static BigInteger shown(Lab lab, String token) throws Exception {
         try (HttpClient client =
-                HttpClient.newBuilder().sslContext(SiteAccess.context()).build()) {
+                HttpClient.newBuilder().sslContext(LabCredentials.context()).build()) {
             var answer = client.send(
-                    call(site, "ListPools")
+                    call(lab, "ListPools")
                             .header("Authorization", "Bearer " + token)
                             .build(),
                     HttpResponse.BodyHandlers.ofString());

@@ -26,33 +26,33 @@ final class BgpSessionsIT {
     private static final Duration CALL = Duration.ofSeconds(8);
 
     @AfterEach
-    void restore(Site site) {
-        sessions(site, "enable", "n1v6", "n2v6", "n3v6");
-        site.container("n1").exec("lbctl", "node", "maintenance", "off", "n3");
-        site.awaitConverged(Site.ALL, Site.RECOVERY);
-        awaitService(site, "web6-http", ServiceState.SERVICE_STATE_SERVING, 3);
+    void restore(Lab lab) {
+        sessions(lab, "enable", "n1v6", "n2v6", "n3v6");
+        lab.container("n1").exec("lbctl", "node", "maintenance", "off", "n3");
+        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+        awaitService(lab, "web6-http", ServiceState.SERVICE_STATE_SERVING, 3);
     }
 
     @Test
-    void lostIpv6SessionsAreReportedAndBlockMaintenanceOfTheLastNode(Site site) {
-        Container operator = site.container("n1");
-        sessions(site, "disable", "n1v6", "n2v6");
-        awaitService(site, "web6-http", ServiceState.SERVICE_STATE_DEGRADED, 1);
+    void lostIpv6SessionsAreReportedAndBlockMaintenanceOfTheLastNode(Lab lab) {
+        Container operator = lab.container("n1");
+        sessions(lab, "disable", "n1v6", "n2v6");
+        awaitService(lab, "web6-http", ServiceState.SERVICE_STATE_DEGRADED, 1);
 
         Container.Output rejected = operator.exec("lbctl", "node", "maintenance", "on", "n3", "--reason", "test");
         assertEquals(1, rejected.status(), rejected.toString());
         assertTrue(rejected.err().contains("no Established BGP session exports the IPv6 VIPs"), rejected.toString());
-        assertEquals(0, site.traffic(SitePool.WEB6, "--count", "20").lost());
+        assertEquals(0, lab.traffic(LabPool.WEB6, "--count", "20").lost());
 
-        sessions(site, "disable", "n3v6");
-        awaitService(site, "web6-http", ServiceState.SERVICE_STATE_DOWN, 0);
-        awaitService(site, "web-http", ServiceState.SERVICE_STATE_SERVING, 3);
-        assertEquals(0, site.traffic(SitePool.WEB6, "--count", "3").answered());
+        sessions(lab, "disable", "n3v6");
+        awaitService(lab, "web6-http", ServiceState.SERVICE_STATE_DOWN, 0);
+        awaitService(lab, "web-http", ServiceState.SERVICE_STATE_SERVING, 3);
+        assertEquals(0, lab.traffic(LabPool.WEB6, "--count", "3").answered());
         String doctor = operator.exec("lbctl", "--timeout", "8s", "doctor").out();
         for (String code : List.of("service-down", "vip-not-exported", "bgp-session-down")) {
             assertTrue(doctor.contains(code + ": "), doctor);
         }
-        Waiting.start().until("the metrics show the outage", LIMIT, () -> {
+        PollTimer.start().until("the metrics show the outage", LIMIT, () -> {
             String page = operator.run("curl", "-s", "http://127.0.0.1:7480/metrics");
             boolean shown = page.contains("quorumlb_service_up{listener=\"web6-http\",vip=\"fd00:99::10\"} 0.0")
                     && page.contains("quorumlb_bgp_session_up{session=\"router6\"} 0.0");
@@ -60,15 +60,15 @@ final class BgpSessionsIT {
         });
     }
 
-    private static void sessions(Site site, String command, String... names) {
+    private static void sessions(Lab lab, String command, String... names) {
         for (String name : names) {
-            site.container("router").run("birdc", "-s", "/run/bird/bird.ctl", command, name);
+            lab.container("router").run("birdc", "-s", "/run/bird/bird.ctl", command, name);
         }
     }
 
-    private static void awaitService(Site site, String listener, ServiceState state, int nodes) {
-        Waiting.start().until("%s is %s on %d nodes".formatted(listener, state, nodes), LIMIT, () -> {
-            List<ServiceStatus> found = site
+    private static void awaitService(Lab lab, String listener, ServiceState state, int nodes) {
+        PollTimer.start().until("%s is %s on %d nodes".formatted(listener, state, nodes), LIMIT, () -> {
+            List<ServiceStatus> found = lab
                     .api("n1")
                     .service(CALL)
                     .listServices(ListServicesRequest.getDefaultInstance())

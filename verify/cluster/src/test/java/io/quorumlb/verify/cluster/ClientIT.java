@@ -55,8 +55,8 @@ final class ClientIT {
     }
 
     @Test
-    void noConnectionIsLostWhileAMemberIsOutAndBackAgain(Site site) throws IOException, InterruptedException {
-        NodeApi follower = site.api(Site.others(site.leader()).getFirst());
+    void noConnectionIsLostWhileAMemberIsOutAndBackAgain(Lab lab) throws IOException, InterruptedException {
+        NodeApi follower = lab.api(Lab.others(lab.leader()).getFirst());
         Process client =
                 new ProcessBuilder(command(follower)).redirectErrorStream(true).start();
         List<String> said = new ArrayList<>();
@@ -68,24 +68,24 @@ final class ClientIT {
             }
             said.add(String.valueOf(line));
             assertTrue(line != null, () -> String.join("\n", said));
-            Waiting.start().until("an answer from " + TARGET, ROUTED, () -> {
-                Traffic one = Traffic.send(site.container("client"), TARGET, "--count", "1", "--timeout", "0.5");
+            PollTimer.start().until("an answer from " + TARGET, ROUTED, () -> {
+                Traffic one = Traffic.send(lab.container("client"), TARGET, "--count", "1", "--timeout", "0.5");
                 return one.answered() == 1 ? Optional.empty() : Optional.of(one.toString());
             });
-            CompletableFuture<Traffic> traffic = trafficMeanwhile(site.container("client"));
+            CompletableFuture<Traffic> traffic = trafficMeanwhile(lab.container("client"));
             output.lines().forEach(next -> {
                 said.add(next);
                 if (next.contains(CHANGED)) {
-                    site.container("client").run("touch", ENOUGH);
+                    lab.container("client").run("touch", ENOUGH);
                 }
             });
             assertEquals(0, client.waitFor(), () -> String.join("\n", said));
             compare(said, traffic.join());
         } finally {
-            site.container("client").run("touch", ENOUGH);
+            lab.container("client").run("touch", ENOUGH);
             client.destroy();
         }
-        site.awaitConverged(Site.ALL, Site.RECOVERY);
+        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
     }
 
     private static CompletableFuture<Traffic> trafficMeanwhile(Container client) {
@@ -145,7 +145,7 @@ final class ClientIT {
         List<Traffic.Connection> inPeace = lost.stream()
                 .filter(connection -> changes.stream().noneMatch(change -> change.mayBreak(connection)))
                 .toList();
-        Figures.say(
+        Measurements.print(
                 "deploy by the Node client beside 50 connections/s: %d of %d lost, %d of them apart from a change",
                 lost.size(), traffic.connections(), inPeace.size());
         assertEquals(List.of(), inPeace, traffic + "\n" + all);

@@ -9,10 +9,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Marks tests that need exclusive use of the {@link Site}, because they stop nodes or change shared objects. */
+/** Marks tests that need exclusive use of the {@link Lab}, because they stop nodes or change shared objects. */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("cluster")
-@ResourceLock(value = SiteExtension.SITE, mode = ResourceAccessMode.READ_WRITE)
-@ExtendWith(SiteExtension.class)
+@ResourceLock(value = LabExtension.LAB, mode = ResourceAccessMode.READ_WRITE)
+@ExtendWith(LabExtension.class)
 @interface ClusterTest {}

@@ -37,7 +37,7 @@ final class Container {
     }
 
     /** Returns this container with another command timeout. */
-    Container within(Duration limit) {
+    Container withTimeout(Duration limit) {
         return new Container(docker, name, limit);
     }
 
@@ -93,7 +93,7 @@ final class Container {
     }
 
     /** Copies a local file into a directory of the container. */
-    void take(Path file, String folder) {
+    void copyIn(Path file, String folder) {
         docker.copyArchiveToContainerCmd(name)
                 .withHostResource(file.toString())
                 .withRemotePath(folder)

@@ -32,33 +32,33 @@ final class ControllerIT {
     private static final int FORWARDING_LAST = 25;
 
     @Test
-    void aKilledControllerLosesNoPacketAndItsSuccessorChangesNothing(Site site) {
-        String node = Site.others(site.leader()).getFirst();
-        Container container = site.container(node);
-        site.settleHandovers(Site.ALL);
+    void aKilledControllerLosesNoPacketAndItsSuccessorChangesNothing(Lab lab) {
+        String node = Lab.others(lab.leader()).getFirst();
+        Container container = lab.container(node);
+        lab.settleHandovers(Lab.ALL);
         // A gateway that returns meanwhile would change flows.
-        site.awaitGatewaysAtHome();
-        SwitchDump before = site.restingDump(node);
+        lab.awaitGatewaysReturned();
+        SwitchDump before = lab.stableDump(node);
         String old = container.controller();
         CompletableFuture<Traffic> established =
-                site.trafficMeanwhile("--count", "60", "--rate", "60", "--path", "/slow?seconds=12", "--timeout", "30");
-        var arriving = new OpenEndedTraffic(site, 500);
+                lab.startTraffic("--count", "60", "--rate", "60", "--path", "/slow?seconds=12", "--timeout", "30");
+        var arriving = new OpenEndedTraffic(lab, 500);
         try {
-            awaitTraffic(site, node, before);
+            awaitTraffic(lab, node, before);
         } finally {
             arriving.endAfter(TRAFFIC_BEHIND_KILL);
         }
 
-        var sinceKill = Waiting.start();
+        var sinceKill = PollTimer.start();
         container.run("kill", "-9", old);
         assertFalse(established.isDone(), "the long-lived connections have ended before the kill");
         sinceKill.until("a new controller", RETURN, () -> {
             String now = container.controller();
             return now.equals(old) || now.isEmpty() ? Optional.of("pid " + now) : Optional.empty();
         });
-        Duration proven = sinceKill.until(
-                "the new controller has proven its switch", RETURN, () -> site.installed(node, Site.ALL));
-        SwitchDump after = site.dump(node);
+        Duration proven =
+                sinceKill.until("the new controller has proven its switch", RETURN, () -> lab.installed(node, Lab.ALL));
+        SwitchDump after = lab.dump(node);
         double elapsed = sinceKill.elapsed().toNanos() / 1e9;
 
         List<SwitchDump.Line> young = after.flows().stream()
@@ -73,10 +73,10 @@ final class ControllerIT {
         }
         Traffic fresh = arriving.outcome();
         Traffic longLived = established.join();
-        NodeReport report = site.api(node).report();
-        Figures.say(
+        NodeReport report = lab.api(node).report();
+        Measurements.print(
                 "killed controller of %s: successor proved the switch after %s with %d flow-mods; 500/s: %s; long-lived: %s",
-                node, Figures.millis(proven), report.getDatapath().getFlowModsSent(), fresh, longLived);
+                node, Measurements.millis(proven), report.getDatapath().getFlowModsSent(), fresh, longLived);
         assertTrue(!swift || report.getDatapath().getFlowModsSent() == 0, report.toString());
         assertEquals(0, fresh.lost(), fresh.toString());
         assertEquals(0, dropped(after) - dropped(before), "packets dropped by tables 8 to 25 of " + node);
@@ -86,29 +86,29 @@ final class ControllerIT {
     }
 
     @Test
-    void aFrozenControllerIsTakenOutOfTrafficAndComesBack(Site site) {
-        String node = Site.others(site.leader()).getLast();
-        Container container = site.container(node);
+    void aFrozenControllerIsTakenOutOfTrafficAndComesBack(Lab lab) {
+        String node = Lab.others(lab.leader()).getLast();
+        Container container = lab.container(node);
         String controller = container.controller();
         container.run("kill", "-STOP", controller);
-        var sinceFreeze = Waiting.start();
+        var sinceFreeze = PollTimer.start();
         try {
-            sinceFreeze.always("the routes of " + node, LEASE.dividedBy(2), () -> hops(site, Site.NODES.size()));
-            Duration gone = sinceFreeze.until(
-                    "the routes leave", LEASE.plusSeconds(4), () -> hops(site, Site.NODES.size() - 1));
-            Figures.say("frozen controller of %s: its routes left after %s", node, Figures.millis(gone));
+            sinceFreeze.always("the routes of " + node, LEASE.dividedBy(2), () -> hops(lab, Lab.NODES.size()));
+            Duration gone =
+                    sinceFreeze.until("the routes leave", LEASE.plusSeconds(4), () -> hops(lab, Lab.NODES.size() - 1));
+            Measurements.print("frozen controller of %s: its routes left after %s", node, Measurements.millis(gone));
         } finally {
             container.run("kill", "-CONT", controller);
         }
-        var sinceThaw = Waiting.start();
-        sinceThaw.until("the routes come back", RETURN, () -> hops(site, Site.NODES.size()));
+        var sinceThaw = PollTimer.start();
+        sinceThaw.until("the routes come back", RETURN, () -> hops(lab, Lab.NODES.size()));
         assertEquals(controller, container.controller(), "the same process goes on");
     }
 
-    private static Optional<String> hops(Site site, int wanted) {
-        var hops = site.router().hops();
-        boolean so = hops.values().stream().allMatch(nodes -> nodes.size() == wanted);
-        return so ? Optional.empty() : Optional.of("hops " + hops);
+    private static Optional<String> hops(Lab lab, int wanted) {
+        var hops = lab.router().hops();
+        boolean ok = hops.values().stream().allMatch(nodes -> nodes.size() == wanted);
+        return ok ? Optional.empty() : Optional.of("hops " + hops);
     }
 
     /** Returns the number of packets that the forwarding tables dropped. */
@@ -121,10 +121,10 @@ final class ControllerIT {
     }
 
     /** Waits until packets pass the node's slot table. */
-    private static void awaitTraffic(Site site, String node, SwitchDump before) {
+    private static void awaitTraffic(Lab lab, String node, SwitchDump before) {
         long counted = slotPackets(before);
-        Waiting.start().until("traffic through " + node, Duration.ofSeconds(30), () -> {
-            long passed = slotPackets(site.dump(node)) - counted;
+        PollTimer.start().until("traffic through " + node, Duration.ofSeconds(30), () -> {
+            long passed = slotPackets(lab.dump(node)) - counted;
             return passed >= 200 ? Optional.empty() : Optional.of("only " + passed + " packets");
         });
     }

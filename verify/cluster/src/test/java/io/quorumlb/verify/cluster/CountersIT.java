@@ -30,15 +30,15 @@ final class CountersIT {
     private static final Duration ANSWER = Duration.ofSeconds(5);
     private static final int CONNECTIONS = 100;
     private static final int DATAGRAMS = 5;
-    private static final String VIP = SitePool.WEB2.vip();
+    private static final String VIP = LabPool.WEB2.vip();
 
     /** The minimum client packets of a connection: SYN, ACK, request and FIN. */
     private static final int PACKETS_MIN = 4;
 
-    private static GetCountersResponse counters(Site site) {
+    private static GetCountersResponse counters(Lab lab) {
         GetCountersResponse response =
-                site.api("n1").service(ANSWER).getCounters(GetCountersRequest.getDefaultInstance());
-        assertEquals(Site.NODES.size(), response.getNodesCount());
+                lab.api("n1").service(ANSWER).getCounters(GetCountersRequest.getDefaultInstance());
+        assertEquals(Lab.NODES.size(), response.getNodesCount());
         response.getNodesList().forEach(node -> assertTrue(node.getAnswered(), node::toString));
         return response;
     }
@@ -66,20 +66,20 @@ final class CountersIT {
 
     /** Waits until the sum has grown by exactly the expected amount, and returns that response. */
     private static GetCountersResponse awaitGrowth(
-            Site site, String what, NodeCounters before, ToLongFunction<NodeCounters> count, long expected) {
-        return awaitGrowth(site, what, before, count, expected, expected);
+            Lab lab, String what, NodeCounters before, ToLongFunction<NodeCounters> count, long expected) {
+        return awaitGrowth(lab, what, before, count, expected, expected);
     }
 
     /** Waits until the sum has grown by at least {@code expected}, and asserts that it has not grown by more than {@code most}. */
     private static GetCountersResponse awaitGrowth(
-            Site site, String what, NodeCounters before, ToLongFunction<NodeCounters> count, long expected, long most) {
+            Lab lab, String what, NodeCounters before, ToLongFunction<NodeCounters> count, long expected, long most) {
         GetCountersResponse[] last = {GetCountersResponse.getDefaultInstance()};
-        Duration took = Waiting.start().until(what + " are counted", COUNTED, () -> {
-            last[0] = counters(site);
+        Duration took = PollTimer.start().until(what + " are counted", COUNTED, () -> {
+            last[0] = counters(lab);
             long grown = count.applyAsLong(last[0].getSum()) - count.applyAsLong(before);
             return grown >= expected ? Optional.empty() : Optional.of(grown + " of " + expected);
         });
-        Figures.say("%d %s counted after %s", expected, what, Figures.millis(took));
+        Measurements.print("%d %s counted after %s", expected, what, Measurements.millis(took));
         long grown = count.applyAsLong(last[0].getSum()) - count.applyAsLong(before);
         assertTrue(grown <= most, () -> "%d %s counted, at most %d were sent".formatted(grown, what, most));
         assertEquals(
@@ -94,15 +94,15 @@ final class CountersIT {
     }
 
     @Test
-    void datagramsAreCountedOneByOneForListenerAndMembers(Site site) {
-        NodeCounters before = counters(site).getSum();
+    void datagramsAreCountedOneByOneForListenerAndMembers(Lab lab) {
+        NodeCounters before = counters(lab).getSum();
         Traffic traffic = Traffic.send(
-                site.container("client"), SitePool.WEB2.target(53), "--udp", "--count", Integer.toString(CONNECTIONS));
+                lab.container("client"), LabPool.WEB2.target(53), "--udp", "--count", Integer.toString(CONNECTIONS));
         assertEquals(CONNECTIONS, traffic.answered(), traffic::toString);
         // A request that the client resent may have been answered twice.
         long most = (long) CONNECTIONS + traffic.retransmits();
-        awaitGrowth(site, "replies", before, CountersIT::returned, CONNECTIONS, most);
-        NodeCounters after = awaitGrowth(site, "datagrams", before, CountersIT::received, CONNECTIONS, most)
+        awaitGrowth(lab, "replies", before, CountersIT::returned, CONNECTIONS, most);
+        NodeCounters after = awaitGrowth(lab, "datagrams", before, CountersIT::received, CONNECTIONS, most)
                 .getSum();
         ToLongFunction<MemberCounters> forwarded = of -> of.getForwarded().getPackets();
         assertEquals(
@@ -126,17 +126,17 @@ final class CountersIT {
 
     /** The packet count of a TCP connection varies, but the members must receive everything that the listener did. */
     @Test
-    void connectionsAreCountedForListenerAndMembersAlike(Site site) {
-        String listener = counters(site).getSum().getListenersList().stream()
-                .filter(of -> of.getVip().equals(SitePool.WEB.vip()))
+    void connectionsAreCountedForListenerAndMembersAlike(Lab lab) {
+        String listener = counters(lab).getSum().getListenersList().stream()
+                .filter(of -> of.getVip().equals(LabPool.WEB.vip()))
                 .findFirst()
                 .orElseThrow()
                 .getListener();
-        NodeCounters before = counters(site).getSum();
-        Traffic traffic = site.traffic(SitePool.WEB, "--count", Integer.toString(CONNECTIONS));
+        NodeCounters before = counters(lab).getSum();
+        Traffic traffic = lab.traffic(LabPool.WEB, "--count", Integer.toString(CONNECTIONS));
         assertEquals(CONNECTIONS, traffic.answered(), traffic::toString);
-        Waiting.start().until("all packets are counted", COUNTED, () -> {
-            NodeCounters after = counters(site).getSum();
+        PollTimer.start().until("all packets are counted", COUNTED, () -> {
+            NodeCounters after = counters(lab).getSum();
             long in = listener(after, listener).getReceived().getPackets()
                     - listener(before, listener).getReceived().getPackets();
             long toMembers = members(after, listener, of -> of.getForwarded().getPackets())
@@ -159,8 +159,8 @@ final class CountersIT {
                 "DROP_CAUSE_TTL | 1 | s.setsockopt(socket.IPPROTO_IP, socket.IP_TTL, 2); s.sendto(b'x', (vip, 53))",
                 "DROP_CAUSE_MALFORMED | 1 | raw.sendto(bytes.fromhex('1388000000080000'), (vip, 0))"
             })
-    void dropsAreCountedUnderTheirCause(DropCause cause, int packets, String send, Site site) {
-        NodeCounters before = counters(site).getSum();
+    void dropsAreCountedUnderTheirCause(DropCause cause, int packets, String send, Lab lab) {
+        NodeCounters before = counters(lab).getSum();
         String program = """
                 import socket
                 vip = '%s'
@@ -169,27 +169,27 @@ final class CountersIT {
                 for _ in range(%d):
                     %s
                 """.formatted(VIP, DATAGRAMS, send);
-        site.container("client").run("python3", "-c", program);
-        awaitGrowth(site, cause + " packets", before, counters -> dropped(counters, cause), (long) packets * DATAGRAMS);
+        lab.container("client").run("python3", "-c", program);
+        awaitGrowth(lab, cause + " packets", before, counters -> dropped(counters, cause), (long) packets * DATAGRAMS);
     }
 
     @Test
-    void theCommandsShowThemAndNameANodeThatDoesNotAnswer(Site site) {
-        Container node = site.container("n1");
+    void theCommandsShowThemAndNameANodeThatDoesNotAnswer(Lab lab) {
+        Container node = lab.container("n1");
         for (String[] command : new String[][] {
             {"lbctl", "listener", "stats"}, {"lbctl", "member", "stats", "web"}, {"lbctl", "node", "drops"}
         }) {
             Container.Output output = node.exec(command);
             assertEquals(0, output.status(), output.out() + output.err());
         }
-        site.container("n3").pause();
+        lab.container("n3").pause();
         try {
             Container.Output output = node.exec("lbctl", "member", "stats", "web");
             assertEquals(1, output.status(), output.out() + output.err());
             assertTrue(output.out().contains("n3 is not in the sum: "), output.out());
         } finally {
-            site.container("n3").unpause();
-            site.awaitConverged(Site.ALL, COUNTED);
+            lab.container("n3").unpause();
+            lab.awaitConverged(Lab.ALL, COUNTED);
         }
     }
 }

@@ -57,8 +57,8 @@ final class FaultScriptsTest {
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("DOCKER_HOST", "unix:///nowhere/docker.sock");
         Process process = builder.start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(1, process.waitFor(), said);
-        assertTrue(said.endsWith("is not running; start the lab: make up\n"), said);
+        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(1, process.waitFor(), printed);
+        assertTrue(printed.endsWith("is not running; start the lab: make up\n"), printed);
     }
 }

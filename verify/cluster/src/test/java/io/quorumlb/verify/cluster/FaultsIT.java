@@ -36,85 +36,85 @@ final class FaultsIT {
     private interface Expectation extends Supplier<Optional<String>> {}
 
     /** Runs the fault under new connections to pool web. Waits for the expected symptom, then for the recovery. */
-    private static Traffic under(Site site, Expectation expected, String fault, String... arguments) {
-        site.awaitGatewaysAtHome();
-        var traffic = new OpenEndedTraffic(site, 50);
+    private static Traffic under(Lab lab, Expectation expected, String fault, String... arguments) {
+        lab.awaitGatewaysReturned();
+        var traffic = new OpenEndedTraffic(lab, 50);
         try {
-            var since = Waiting.start();
+            var since = PollTimer.start();
             var ended = CompletableFuture.runAsync(() -> LabScript.run("chaos/" + fault, arguments));
             try {
                 Duration seen = since.until(fault + " is seen", SEEN, expected);
-                Figures.say("%s %s: seen after %s", fault, List.of(arguments), Figures.millis(seen));
+                Measurements.print("%s %s: seen after %s", fault, List.of(arguments), Measurements.millis(seen));
             } finally {
                 ended.join();
             }
-            site.awaitConverged(Site.ALL, Site.RECOVERY);
+            lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
         } finally {
             traffic.end();
         }
         Traffic seen = traffic.outcome();
-        Figures.say("%s: %s", fault, seen);
+        Measurements.print("%s: %s", fault, seen);
         return seen;
     }
 
     /** Runs a fault that takes a node out of traffic. Settles handovers first, since that would otherwise break connections. */
-    private static Traffic leaving(Site site, Expectation expected, String fault, String... arguments) {
-        site.awaitGatewaysAtHome();
-        site.settleHandovers(Site.ALL);
-        return under(site, expected, fault, arguments);
+    private static Traffic leaving(Lab lab, Expectation expected, String fault, String... arguments) {
+        lab.awaitGatewaysReturned();
+        lab.settleHandovers(Lab.ALL);
+        return under(lab, expected, fault, arguments);
     }
 
-    private static Optional<String> so(boolean so, Object otherwise) {
-        return so ? Optional.empty() : Optional.of(otherwise.toString());
+    private static Optional<String> so(boolean ok, Object otherwise) {
+        return ok ? Optional.empty() : Optional.of(otherwise.toString());
     }
 
     private static void assertNothingLost(Traffic traffic) {
         assertEquals(0, traffic.lost(), traffic.toString());
     }
 
-    private static SwitchReport datapath(Site site, String node) {
-        return site.api(node).report().getDatapath();
+    private static SwitchReport datapath(Lab lab, String node) {
+        return lab.api(node).report().getDatapath();
     }
 
-    private static Expectation routesWithout(Site site, String node) {
+    private static Expectation routesWithout(Lab lab, String node) {
         return () -> {
-            var hops = site.router().hops();
+            var hops = lab.router().hops();
             return so(hops.values().stream().noneMatch(nodes -> nodes.contains(node)), hops);
         };
     }
 
     @Test
-    void aKilledSwitchIsFilledAgain(Site site) {
-        long restarts = datapath(site, "n2").getRestarts();
+    void aKilledSwitchIsFilledAgain(Lab lab) {
+        long restarts = datapath(lab, "n2").getRestarts();
         assertNothingLost(leaving(
-                site,
-                () -> so(datapath(site, "n2").getRestarts() == restarts + 1, datapath(site, "n2")),
+                lab,
+                () -> so(datapath(lab, "n2").getRestarts() == restarts + 1, datapath(lab, "n2")),
                 "restart-ovs",
                 "n2"));
     }
 
     @Test
-    void deletedFlowsAreThereAgainBeforeAConnectionIsLost(Site site) {
-        long repaired = datapath(site, "n3").getRepairedFlows();
+    void deletedFlowsAreThereAgainBeforeAConnectionIsLost(Lab lab) {
+        long repaired = datapath(lab, "n3").getRepairedFlows();
         assertNothingLost(under(
-                site,
-                () -> so(datapath(site, "n3").getRepairedFlows() > repaired + 1000, datapath(site, "n3")),
+                lab,
+                () -> so(datapath(lab, "n3").getRepairedFlows() > repaired + 1000, datapath(lab, "n3")),
                 "wipe-flows",
                 "n3"));
     }
 
     @Test
-    void whoAltersFlowsAgainAndAgainIsNamed(Site site) {
+    void whoAltersFlowsAgainAndAgainIsNamed(Lab lab) {
         assertNothingLost(under(
-                site, () -> so(datapath(site, "n1").getContested(), datapath(site, "n1")), "tamper-flow", "n1", "10"));
+                lab, () -> so(datapath(lab, "n1").getContested(), datapath(lab, "n1")), "tamper-flow", "n1", "10"));
     }
 
     @ParameterizedTest
     @CsvSource({"control, both", "control, in"})
-    void aNodeThatIsCutOffFromTheOthersIsNotMissed(String side, String way, Site site) {
+    void aNodeThatIsCutOffFromTheOthersIsNotMissed(String side, String way, Lab lab) {
         assertNothingLost(under(
-                site,
-                () -> so(!NodeApi.statusOf(site.api("n1").status(), "n3").getReachable(), "n1 hears n3"),
+                lab,
+                () -> so(!NodeApi.statusOf(lab.api("n1").status(), "n3").getReachable(), "n1 hears n3"),
                 "partition",
                 "n3",
                 side,
@@ -124,11 +124,11 @@ final class FaultsIT {
 
     @ParameterizedTest
     @CsvSource({"log, both", "log, out"})
-    void aNodeWithoutTheLogForwards(String side, String way, Site site) {
-        String node = Site.others(site.leader()).getFirst();
+    void aNodeWithoutTheLogForwards(String side, String way, Lab lab) {
+        String node = Lab.others(lab.leader()).getFirst();
         assertNothingLost(under(
-                site,
-                () -> so(site.api(node).report().getLeader().isEmpty(), "it knows a leader"),
+                lab,
+                () -> so(lab.api(node).report().getLeader().isEmpty(), "it knows a leader"),
                 "partition",
                 node,
                 side,
@@ -138,19 +138,19 @@ final class FaultsIT {
 
     @ParameterizedTest
     @CsvSource({"client, both", "client, in", "client, out"})
-    void theRouterLeavesOutANodeThatItCannotReach(String side, String way, Site site) {
-        assertNothingLost(leaving(site, routesWithout(site, "n2"), "partition", "n2", side, way, "8"));
+    void theRouterLeavesOutANodeThatItCannotReach(String side, String way, Lab lab) {
+        assertNothingLost(leaving(lab, routesWithout(lab, "n2"), "partition", "n2", side, way, "8"));
     }
 
     @Test
-    void aSlowLinkBetweenNodesIsFeltByWritesOnly(Site site) {
-        NodeApi leader = site.api(site.leader());
+    void aSlowLinkBetweenNodesIsFeltByWritesOnly(Lab lab) {
+        NodeApi leader = lab.api(lab.leader());
         try {
             assertNothingLost(under(
-                    site,
+                    lab,
                     () -> {
                         Duration write = fastest(leader);
-                        return so(write.compareTo(ONE_WAY) >= 0, "a write takes " + Figures.millis(write));
+                        return so(write.compareTo(ONE_WAY) >= 0, "a write takes " + Measurements.millis(write));
                     },
                     "slow-link",
                     leader.node(),
@@ -164,7 +164,7 @@ final class FaultsIT {
     private static Duration fastest(NodeApi node) {
         return IntStream.range(0, WRITES)
                 .mapToObj(number -> {
-                    var write = Waiting.start();
+                    var write = PollTimer.start();
                     long _ = SteadyWrites.write(node, "w" + number, SEEN);
                     return write.elapsed();
                 })
@@ -173,22 +173,22 @@ final class FaultsIT {
     }
 
     @Test
-    void aSlowLinkOfAMemberConcernsItsOwnClients(Site site) {
-        Traffic seen = under(site, Optional::empty, "slow-link", "be2", "8");
+    void aSlowLinkOfAMemberConcernsItsOwnClients(Lab lab) {
+        Traffic seen = under(lab, Optional::empty, "slow-link", "be2", "8");
         assertTrue(seen.lost() <= seen.connections() / 4, seen.toString());
     }
 
     @Test
-    void aSlowDiskOfTheLeaderIsNoMatterOfClients(Site site) {
-        assertNothingLost(under(site, Optional::empty, "slow-disk", site.leader(), "10"));
+    void aSlowDiskOfTheLeaderIsNoMatterOfClients(Lab lab) {
+        assertNothingLost(under(lab, Optional::empty, "slow-disk", lab.leader(), "10"));
     }
 
     @Test
-    void aNodeWithAFullDiskComesBackWhenThereIsRoom(Site site) {
+    void aNodeWithAFullDiskComesBackWhenThereIsRoom(Lab lab) {
         assertNothingLost(leaving(
-                site,
+                lab,
                 () -> {
-                    Container.Output doctor = site.container("n1").exec("lbctl", "--timeout", "8s", "doctor");
+                    Container.Output doctor = lab.container("n1").exec("lbctl", "--timeout", "8s", "doctor");
                     return so(doctor.out().contains("disk-nearly-full"), doctor);
                 },
                 "fill-disk",
@@ -197,16 +197,16 @@ final class FaultsIT {
     }
 
     @Test
-    void aMemberThatComesAndGoesIsHeldDown(Site site) {
-        NodeApi node = site.api("n1");
-        PoolGuards before = node.guard(SitePool.WEB.poolName(), PoolGuards.getDefaultInstance());
-        node.guard(
-                SitePool.WEB.poolName(),
+    void aMemberThatComesAndGoesIsHeldDown(Lab lab) {
+        NodeApi node = lab.api("n1");
+        PoolGuards before = node.setGuards(LabPool.WEB.poolName(), PoolGuards.getDefaultInstance());
+        node.setGuards(
+                LabPool.WEB.poolName(),
                 PoolGuards.newBuilder().setFlapLimit(4000).build());
         try {
             CompletableFuture<Void> fault =
                     CompletableFuture.runAsync(() -> LabScript.run("chaos/flap-member", "be4", "40"));
-            Waiting.start()
+            PollTimer.start()
                     .until(
                             "be4 is held down",
                             SEEN,
@@ -219,17 +219,17 @@ final class FaultsIT {
                                     node.members()));
             fault.join();
         } finally {
-            node.guard(SitePool.WEB.poolName(), before);
+            node.setGuards(LabPool.WEB.poolName(), before);
         }
-        site.awaitConverged(Site.ALL, Site.RECOVERY);
+        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
     }
 
     @Test
-    void thoseWhoAreLeftServeWhenMostMembersDie(Site site) {
+    void thoseWhoAreLeftServeWhenMostMembersDie(Lab lab) {
         under(
-                site,
+                lab,
                 () -> {
-                    var shares = site.dump("n1").shares(SitePool.WEB);
+                    var shares = lab.dump("n1").shares(LabPool.WEB);
                     return so(shares.keySet().equals(Set.of("be4")), shares);
                 },
                 "mass-failure",
@@ -237,11 +237,11 @@ final class FaultsIT {
     }
 
     @Test
-    void theSwitchesFollowAMemberToItsNewAddress(Site site) {
+    void theSwitchesFollowAMemberToItsNewAddress(Lab lab) {
         under(
-                site,
+                lab,
                 () -> so(
-                        site.container("n1")
+                        lab.container("n1")
                                 .run("ovs-ofctl", "-O", "OpenFlow15", "dump-flows", "br-lb", "table=21")
                                 .contains("02:51:55:be:01:99"),
                         "n1 sends elsewhere"),
@@ -251,17 +251,17 @@ final class FaultsIT {
     }
 
     @Test
-    void aBlindObserverIsNamedAndLeavesTraffic(Site site) {
-        assertNothingLost(leaving(site, routesWithout(site, "n2"), "blind-observer", "n2", "12"));
+    void aBlindObserverIsNamedAndLeavesTraffic(Lab lab) {
+        assertNothingLost(leaving(lab, routesWithout(lab, "n2"), "blind-observer", "n2", "12"));
     }
 
     @Test
-    void twoBlindObserversTakeNobodyOut(Site site) {
+    void twoBlindObserversTakeNobodyOut(Lab lab) {
         assertNothingLost(leaving(
-                site,
+                lab,
                 () -> {
-                    List<String> problems = Site.NODES.stream()
-                            .map(node -> site.api(node).report())
+                    List<String> problems = Lab.NODES.stream()
+                            .map(node -> lab.api(node).report())
                             .map(NodeReport::toString)
                             .toList();
                     return so(problems.toString().contains("mass-failure-held"), problems);

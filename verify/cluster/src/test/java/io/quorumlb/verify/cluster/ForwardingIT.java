@@ -24,21 +24,21 @@ final class ForwardingIT {
     private static final int FAIL_CLOSE_KIND = 0x08;
 
     @Test
-    void threeSwitchesHoldTheSameTableAndMembersAnswerByTheirShare(Site site) {
-        for (String node : Site.NODES) {
-            SwitchDump dump = site.dump(node);
-            assertEquals(Site.ALL, dump.tables(), node);
-            for (SitePool pool : SitePool.values()) {
+    void threeSwitchesHoldTheSameTableAndMembersAnswerByTheirShare(Lab lab) {
+        for (String node : Lab.NODES) {
+            SwitchDump dump = lab.dump(node);
+            assertEquals(Lab.ALL, dump.tables(), node);
+            for (LabPool pool : LabPool.values()) {
                 assertEquals(Map.of("be1", 256, "be2", 256, "be3", 256, "be4", 256), dump.shares(pool), node);
             }
         }
         double share = 256 / 1024.0;
         double sigma = Math.sqrt(200 * share * (1 - share));
-        for (SitePool pool : SitePool.values()) {
-            Traffic traffic = site.traffic(pool, "--source-ports", PORTS);
-            Figures.say("200 connections to pool %s: %s", pool.poolName(), traffic);
+        for (LabPool pool : LabPool.values()) {
+            Traffic traffic = lab.traffic(pool, "--source-ports", PORTS);
+            Measurements.print("200 connections to pool %s: %s", pool.poolName(), traffic);
             assertEquals(200, traffic.answered(), traffic.toString());
-            for (String member : Site.MEMBERS) {
+            for (String member : Lab.MEMBERS) {
                 int count = traffic.members().getOrDefault(member, 0);
                 assertTrue(Math.abs(count - 200 * share) <= 3 * sigma, member + " answered " + count);
             }
@@ -46,13 +46,13 @@ final class ForwardingIT {
     }
 
     @Test
-    void everyNodeSendsTheSameConnectionToTheSameMember(Site site) {
-        SortedMap<SitePool, SortedMap<Integer, String>> first = new TreeMap<>();
+    void everyNodeSendsTheSameConnectionToTheSameMember(Lab lab) {
+        SortedMap<LabPool, SortedMap<Integer, String>> first = new TreeMap<>();
         try {
-            for (String node : Site.NODES) {
-                site.router().pin(node);
-                for (SitePool pool : SitePool.values()) {
-                    Traffic traffic = site.traffic(pool, "--source-ports", PORTS);
+            for (String node : Lab.NODES) {
+                lab.router().pin(node);
+                for (LabPool pool : LabPool.values()) {
+                    Traffic traffic = lab.traffic(pool, "--source-ports", PORTS);
                     assertEquals(200, traffic.memberByPort().size(), node + ": " + traffic);
                     SortedMap<Integer, String> other = first.putIfAbsent(pool, traffic.memberByPort());
                     if (other != null) {
@@ -61,28 +61,28 @@ final class ForwardingIT {
                 }
             }
         } finally {
-            site.router().unpin();
+            lab.router().unpin();
         }
-        Figures.say("200 five-tuples to each of two pools through each of three nodes: the same members");
+        Measurements.print("200 five-tuples to each of two pools through each of three nodes: the same members");
     }
 
     @Test
-    void repliesLeaveByOtherNodesThanRequestsCame(Site site) {
-        site.router().startCapture();
+    void repliesLeaveByOtherNodesThanRequestsCame(Lab lab) {
+        lab.router().startCapture();
         Traffic traffic;
         String captured;
         try {
-            traffic = site.traffic("--source-ports", "21000-21099");
+            traffic = lab.traffic("--source-ports", "21000-21099");
         } finally {
-            captured = site.router().stopCapture();
+            captured = lab.router().stopCapture();
         }
         assertEquals(100, traffic.answered(), traffic.toString());
         SortedMap<Integer, String> in = new TreeMap<>();
         SortedMap<Integer, String> out = new TreeMap<>();
         Pattern request = Pattern.compile(
-                "10\\.40\\.0\\.10\\.(\\d+) > " + Pattern.quote(SitePool.WEB.vip()) + "\\.80: Flags \\[S\\]");
+                "10\\.40\\.0\\.10\\.(\\d+) > " + Pattern.quote(LabPool.WEB.vip()) + "\\.80: Flags \\[S\\]");
         Pattern reply = Pattern.compile(
-                Pattern.quote(SitePool.WEB.vip()) + "\\.80 > 10\\.40\\.0\\.10\\.(\\d+): Flags \\[S\\.\\]");
+                Pattern.quote(LabPool.WEB.vip()) + "\\.80 > 10\\.40\\.0\\.10\\.(\\d+): Flags \\[S\\.\\]");
         captured.lines().filter(line -> line.contains("Flags")).forEach(line -> {
             Frame frame = Router.frame(line);
             note(request.matcher(line), in, Router.nodeOf(frame.destination()));
@@ -93,7 +93,7 @@ final class ForwardingIT {
         long crossed = in.entrySet().stream()
                 .filter(entered -> !entered.getValue().equals(out.get(entered.getKey())))
                 .count();
-        Figures.say("SYN-ACK left by another node than its SYN entered: %d of 100", crossed);
+        Measurements.print("SYN-ACK left by another node than its SYN entered: %d of 100", crossed);
         assertTrue(crossed >= 30, "only %d of 100; in %s, out %s".formatted(crossed, in, out));
     }
 
@@ -105,56 +105,56 @@ final class ForwardingIT {
 
     @Tag("long")
     @Test
-    void withAllMembersFrozenNothingIsForwardedUntilTheyReturn(Site site) {
-        long before = failClosed(site);
-        long reportedBefore = reportedFailClosed(site);
-        var frozen = Waiting.start();
+    void withAllMembersFrozenNothingIsForwardedUntilTheyReturn(Lab lab) {
+        long before = failClosed(lab);
+        long reportedBefore = reportedFailClosed(lab);
+        var frozen = PollTimer.start();
         try {
-            Site.MEMBERS.forEach(member -> site.container(member).pause());
+            Lab.MEMBERS.forEach(member -> lab.container(member).pause());
             Duration empty = frozen.until(
                     "no slot has a member",
                     Duration.ofSeconds(8),
-                    () -> Site.NODES.stream()
-                            .filter(node -> !empty(site.dump(node)))
+                    () -> Lab.NODES.stream()
+                            .filter(node -> !empty(lab.dump(node)))
                             .findFirst());
-            for (SitePool pool : SitePool.values()) {
-                Traffic traffic = site.traffic(pool, "--count", "20", "--timeout", "1.5");
+            for (LabPool pool : LabPool.values()) {
+                Traffic traffic = lab.traffic(pool, "--count", "20", "--timeout", "1.5");
                 assertEquals(0, traffic.answered(), pool + ": " + traffic);
             }
-            long grown = failClosed(site) - before;
+            long grown = failClosed(lab) - before;
             assertTrue(grown >= 40, "the switches counted " + grown);
-            Waiting.start().until("the API reports the fail-closed packets", Duration.ofSeconds(5), () -> {
-                long reported = reportedFailClosed(site) - reportedBefore;
+            PollTimer.start().until("the API reports the fail-closed packets", Duration.ofSeconds(5), () -> {
+                long reported = reportedFailClosed(lab) - reportedBefore;
                 return reported >= 40 ? Optional.empty() : Optional.of("reported " + reported);
             });
-            Figures.say(
+            Measurements.print(
                     "all members frozen: empty tables after %s, 2 x 20 connections lost, %d packets fail-closed",
-                    Figures.millis(empty), grown);
+                    Measurements.millis(empty), grown);
         } finally {
-            Site.MEMBERS.forEach(member -> site.container(member).unpause());
+            Lab.MEMBERS.forEach(member -> lab.container(member).unpause());
         }
-        Duration back = site.awaitConverged(Site.ALL, Duration.ofSeconds(10));
-        Figures.say("all members thawed: everything back after %s", Figures.millis(back));
-        for (SitePool pool : SitePool.values()) {
-            assertEquals(50, site.traffic(pool, "--count", "50").answered(), pool.poolName());
+        Duration back = lab.awaitConverged(Lab.ALL, Duration.ofSeconds(10));
+        Measurements.print("all members thawed: everything back after %s", Measurements.millis(back));
+        for (LabPool pool : LabPool.values()) {
+            assertEquals(50, lab.traffic(pool, "--count", "50").answered(), pool.poolName());
         }
     }
 
     private static boolean empty(SwitchDump dump) {
-        return Stream.of(SitePool.values()).allMatch(pool -> dump.owners(pool).isEmpty());
+        return Stream.of(LabPool.values()).allMatch(pool -> dump.owners(pool).isEmpty());
     }
 
-    private static long failClosed(Site site) {
-        return Site.NODES.stream()
-                .flatMap(node -> site.dump(node).flows().stream())
+    private static long failClosed(Lab lab) {
+        return Lab.NODES.stream()
+                .flatMap(node -> lab.dump(node).flows().stream())
                 .filter(flow -> flow.kind() == FAIL_CLOSE_KIND)
                 .mapToLong(SwitchDump.Line::packets)
                 .sum();
     }
 
-    private static long reportedFailClosed(Site site) {
-        return Site.NODES.stream()
-                .mapToLong(node -> site.api(node).report().getDatapath().getFailClosedPackets())
+    private static long reportedFailClosed(Lab lab) {
+        return Lab.NODES.stream()
+                .mapToLong(node -> lab.api(node).report().getDatapath().getFailClosedPackets())
                 .sum();
     }
 }

@@ -41,33 +41,33 @@ final class GatewayIT {
 
     @Tag("long")
     @Test
-    void aFrozenFollowersGatewaysGoToTheOthersAndComeHome(Site site) {
-        freeze(site, Site.others(site.leader()).getLast());
+    void aFrozenFollowersGatewaysGoToTheOthersAndComeHome(Lab lab) {
+        freeze(lab, Lab.others(lab.leader()).getLast());
     }
 
     @Tag("long")
     @Test
-    void soDoTheLeaders(Site site) {
-        freeze(site, site.leader());
+    void soDoTheLeaders(Lab lab) {
+        freeze(lab, lab.leader());
     }
 
-    private static void freeze(Site site, String node) {
-        NodeApi witness = site.api(Site.others(node).getFirst());
-        site.settleHandovers(Site.ALL);
-        site.awaitGatewaysAtHome();
-        awaitSeenAtHome(site, node, "be1", "10.20.0.25" + node.substring(1));
-        awaitSeenAtHome(site, node, "be2", "10.30.0.25" + node.substring(1));
+    private static void freeze(Lab lab, String node) {
+        NodeApi witness = lab.api(Lab.others(node).getFirst());
+        lab.settleHandovers(Lab.ALL);
+        lab.awaitGatewaysReturned();
+        awaitSeenAtHome(lab, node, "be1", "10.20.0.25" + node.substring(1));
+        awaitSeenAtHome(lab, node, "be2", "10.30.0.25" + node.substring(1));
         List<CompletableFuture<List<String>>> neighbours = List.of(
-                neighbours(site, "be1", "10.20.0.25" + node.substring(1)),
-                neighbours(site, "be2", "10.30.0.25" + node.substring(1)));
-        CompletableFuture<Traffic> traffic = site.trafficMeanwhile(
+                neighbours(lab, "be1", "10.20.0.25" + node.substring(1)),
+                neighbours(lab, "be2", "10.30.0.25" + node.substring(1)));
+        CompletableFuture<Traffic> traffic = lab.startTraffic(
                 "--rate", Integer.toString(RATE), "--seconds", Integer.toString(SECONDS), "--timeout", "10");
-        Waiting.start().always("gateways at home", BEFORE, () -> witness.gatewaysAway());
+        PollTimer.start().always("gateways at home", BEFORE, () -> witness.gatewaysAway());
         double frozenAt = System.currentTimeMillis() / 1000.0;
         Duration moved;
         try {
-            var since = Waiting.start();
-            site.container(node).pause();
+            var since = PollTimer.start();
+            lab.container(node).pause();
             moved = since.until(
                     "gateways of " + node + " at others",
                     COMPLETE.multipliedBy(2),
@@ -81,10 +81,10 @@ final class GatewayIT {
                             ? Optional.of("owners " + witness.gatewayOwners(node))
                             : Optional.empty());
         } finally {
-            site.container(node).unpause();
+            lab.container(node).unpause();
         }
         double thawedAt = System.currentTimeMillis() / 1000.0;
-        Duration returned = Waiting.start().until("gateways at home again", HOME, () -> witness.gatewaysAway());
+        Duration returned = PollTimer.start().until("gateways at home again", HOME, () -> witness.gatewaysAway());
         Traffic all = traffic.join();
         List<Traffic.Connection> frozenTime = all.connectionsFrom(frozenAt).stream()
                 .filter(connection -> connection.startedAt() < thawedAt)
@@ -95,9 +95,9 @@ final class GatewayIT {
                 .filter(start -> start < FROZEN.toSeconds())
                 .max()
                 .orElse(0);
-        Figures.say(
+        Measurements.print(
                 "frozen %s: gateways at others after %s, connections whole again from %.2f s on, gateways at home %s after the thaw: %s",
-                node, Figures.millis(moved), complete, Figures.millis(returned), all);
+                node, Measurements.millis(moved), complete, Measurements.millis(returned), all);
         assertEquals(0, all.lost(), all.toString());
         List<Traffic.Connection> late = frozenTime.stream()
                 .filter(connection -> connection.startedAt() - frozenAt >= COMPLETE.toSeconds())
@@ -109,7 +109,7 @@ final class GatewayIT {
                         .formatted(delayed, late.size()));
         assertTrue(returned.compareTo(SETTLED_MIN) > 0, "home again after " + returned);
         neighbours.forEach(sampled -> assertMovedOnce(sampled.join()));
-        site.awaitConverged(Site.ALL, Site.RECOVERY);
+        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
     }
 
     private static boolean troubled(Traffic.Connection connection) {
@@ -117,9 +117,9 @@ final class GatewayIT {
     }
 
     /** An earlier test may have moved the gateway. A member learns of its return shortly after the commit. */
-    private static void awaitSeenAtHome(Site site, String node, String member, String gateway) {
-        Waiting.start().until("%s sees %s at home".formatted(member, gateway), HOME, () -> {
-            String entry = site.container(member).shell("ip -4 neigh show to " + gateway);
+    private static void awaitSeenAtHome(Lab lab, String node, String member, String gateway) {
+        PollTimer.start().until("%s sees %s at home".formatted(member, gateway), HOME, () -> {
+            String entry = lab.container(member).shell("ip -4 neigh show to " + gateway);
             boolean elsewhere =
                     entry.contains("lladdr") && !entry.contains("lladdr 02:51:55:0%s:".formatted(node.substring(1)));
             return elsewhere ? Optional.of(entry) : Optional.empty();
@@ -127,11 +127,11 @@ final class GatewayIT {
     }
 
     /** Samples which MAC address a member has for a gateway, ten times a second for as long as there is traffic. */
-    private static CompletableFuture<List<String>> neighbours(Site site, String member, String gateway) {
+    private static CompletableFuture<List<String>> neighbours(Lab lab, String member, String gateway) {
         CompletableFuture<List<String>> macs = new CompletableFuture<>();
         Thread.ofVirtual().name("neighbours").start(() -> {
             try {
-                String out = site.container(member)
+                String out = lab.container(member)
                         .shell("for i in $(seq %d); do ip -4 neigh show to %s; sleep 0.1; done"
                                 .formatted(SECONDS * 10, gateway));
                 macs.complete(out.lines()
@@ -152,7 +152,7 @@ final class GatewayIT {
      */
     private static void assertMovedOnce(List<String> macs) {
         List<String> all = changes(macs);
-        Figures.say("a member saw the gateway at %s", all);
+        Measurements.print("a member saw the gateway at %s", all);
         String home = macs.getFirst();
         int moved = IntStream.range(0, macs.size())
                 .filter(i -> !macs.get(i).equals(home))

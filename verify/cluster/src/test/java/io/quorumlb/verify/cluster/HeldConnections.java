@@ -37,7 +37,7 @@ final class HeldConnections implements AutoCloseable {
     record Round(SortedMap<Integer, String> members, SortedMap<Integer, String> broken) {}
 
     /** Opens a connection from each source port, first to last, and sends a request on each. */
-    static HeldConnections open(SitePool pool, int first, int last) {
+    static HeldConnections open(LabPool pool, int first, int last) {
         return open(pool.target(), first, last);
     }
 

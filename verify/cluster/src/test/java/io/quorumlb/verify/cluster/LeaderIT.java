@@ -37,16 +37,16 @@ final class LeaderIT {
     private static final int CUT_OFF_WRITES = 20;
 
     @Test
-    void aFrozenLeaderIsReplacedAndCatchesUp(Site site) {
-        String leader = site.leader();
-        List<String> others = Site.others(leader);
-        NodeApi witness = site.api(others.getFirst());
-        CompletableFuture<Traffic> traffic = site.trafficMeanwhile("--rate", "50", "--seconds", "8", "--timeout", "6");
+    void aFrozenLeaderIsReplacedAndCatchesUp(Lab lab) {
+        String leader = lab.leader();
+        List<String> others = Lab.others(leader);
+        NodeApi witness = lab.api(others.getFirst());
+        CompletableFuture<Traffic> traffic = lab.startTraffic("--rate", "50", "--seconds", "8", "--timeout", "6");
         try {
-            var since = Waiting.start();
-            site.container(leader).pause();
+            var since = PollTimer.start();
+            lab.container(leader).pause();
             Duration gone = since.until("route of " + leader + " gone", ROUTE_GONE, () -> {
-                var hops = site.router().hops();
+                var hops = lab.router().hops();
                 boolean left = hops.values().stream().anyMatch(nodes -> nodes.contains(leader));
                 return left ? Optional.of("routes to " + hops) : Optional.empty();
             });
@@ -60,103 +60,103 @@ final class LeaderIT {
             Duration proven = since.elapsed();
             assertTrue(proof.getProven(), proof.toString());
             assertEquals(others, proof.getProvenByList());
-            site.awaitInstalled(Waiting.start(), others, Site.WEB_WITHOUT_BE2, WRITE);
-            assertEquals(Site.ALL, frozenTables(proof, leader, site), "the frozen node cannot have changed");
-            Figures.say(
+            lab.awaitInstalled(PollTimer.start(), others, Lab.WEB_WITHOUT_BE2, WRITE);
+            assertEquals(Lab.ALL, frozenTables(proof, leader, lab), "the frozen node cannot have changed");
+            Measurements.print(
                     "frozen leader %s: route gone after %s, another leads after %s, drain committed after %s, proven by %s after %s",
                     leader,
-                    Figures.millis(gone),
-                    Figures.millis(elected),
-                    Figures.millis(written),
+                    Measurements.millis(gone),
+                    Measurements.millis(elected),
+                    Measurements.millis(written),
                     proof.getProvenByList(),
-                    Figures.millis(proven));
-            Figures.say("frozen leader: traffic at 50/s for 8 s: %s", traffic.join());
+                    Measurements.millis(proven));
+            Measurements.print("frozen leader: traffic at 50/s for 8 s: %s", traffic.join());
         } finally {
-            site.container(leader).unpause();
+            lab.container(leader).unpause();
         }
-        var thawed = Waiting.start();
-        Duration caughtUp = site.awaitInstalled(thawed, List.of(leader), Site.WEB_WITHOUT_BE2, Duration.ofSeconds(10));
-        Figures.say("thawed leader: caught up after %s", Figures.millis(caughtUp));
-        site.awaitConverged(Site.WEB_WITHOUT_BE2, Duration.ofSeconds(20));
-        Figures.say("thawed leader: announced again after %s", Figures.millis(thawed.elapsed()));
-        assertNotEquals("", site.leader());
-        site.api(leader).enable("be2");
-        site.awaitConverged(Site.ALL, WRITE);
+        var thawed = PollTimer.start();
+        Duration caughtUp = lab.awaitInstalled(thawed, List.of(leader), Lab.WEB_WITHOUT_BE2, Duration.ofSeconds(10));
+        Measurements.print("thawed leader: caught up after %s", Measurements.millis(caughtUp));
+        lab.awaitConverged(Lab.WEB_WITHOUT_BE2, Duration.ofSeconds(20));
+        Measurements.print("thawed leader: announced again after %s", Measurements.millis(thawed.elapsed()));
+        assertNotEquals("", lab.leader());
+        lab.api(leader).enable("be2");
+        lab.awaitConverged(Lab.ALL, WRITE);
     }
 
     /** Returns the last tables that the other nodes received from the frozen node. */
-    private static Tables frozenTables(WaitForGenerationResponse proof, String frozen, Site site) {
+    private static PoolDigests frozenTables(WaitForGenerationResponse proof, String frozen, Lab lab) {
         String witness = proof.getProvenBy(0);
-        return Tables.installed(NodeApi.reportOf(site.api(witness).status(), frozen));
+        return PoolDigests.installed(NodeApi.reportOf(lab.api(witness).status(), frozen));
     }
 
     @Tag("long")
     @Test
-    void aCutLinkBetweenTheLeaderAndAnotherIsRelayedByTheThirdNode(Site site) {
-        String leader = site.leader();
-        String other = Site.others(leader).getFirst();
-        String third = Site.others(leader).getLast();
-        Container cutAt = site.container(leader);
-        long term = site.api(leader).report().getTerm();
+    void aCutLinkBetweenTheLeaderAndAnotherIsRelayedByTheThirdNode(Lab lab) {
+        String leader = lab.leader();
+        String other = Lab.others(leader).getFirst();
+        String third = Lab.others(leader).getLast();
+        Container cutAt = lab.container(leader);
+        long term = lab.api(leader).report().getTerm();
         try {
-            cut(cutAt, site.api(other).address(), "both", PEER_PORT);
+            cut(cutAt, lab.api(other).address(), "both", PEER_PORT);
             var oldest = new AtomicReference<>(Duration.ZERO);
-            Waiting.start()
+            PollTimer.start()
                     .always(
                             leader + " and " + other + " hear of each other",
                             Duration.ofSeconds(8),
-                            () -> Stream.of(stale(site, leader, other, oldest), stale(site, other, leader, oldest))
+                            () -> Stream.of(stale(lab, leader, other, oldest), stale(lab, other, leader, oldest))
                                     .flatMap(Optional::stream)
                                     .findFirst());
-            var since = Waiting.start();
-            long revision = site.api(third).drain("be2");
-            WaitForGenerationResponse proof = site.api(other).waitFor(revision, WRITE);
+            var since = PollTimer.start();
+            long revision = lab.api(third).drain("be2");
+            WaitForGenerationResponse proof = lab.api(other).waitFor(revision, WRITE);
             assertTrue(proof.getProven(), proof.toString());
-            assertEquals(Site.NODES, proof.getProvenByList());
-            Figures.say(
+            assertEquals(Lab.NODES, proof.getProvenByList());
+            Measurements.print(
                     "link %s-%s cut: oldest record of each other %d ms, a drain is proven to %s by all after %s",
-                    leader, other, oldest.get().toMillis(), other, Figures.millis(since.elapsed()));
-            var write = Waiting.start();
-            var _ = site.api(other).enable("be2");
-            Figures.say(
+                    leader, other, oldest.get().toMillis(), other, Measurements.millis(since.elapsed()));
+            var write = PollTimer.start();
+            var _ = lab.api(other).enable("be2");
+            Measurements.print(
                     "link %s-%s cut: a write through %s took %s",
-                    leader, other, other, Figures.millis(write.elapsed()));
-            assertEquals(term, site.api(leader).report().getTerm(), "no election");
+                    leader, other, other, Measurements.millis(write.elapsed()));
+            assertEquals(term, lab.api(leader).report().getTerm(), "no election");
         } finally {
             mend(cutAt);
-            site.api(third).enable("be2");
+            lab.api(third).enable("be2");
         }
-        site.awaitConverged(Site.ALL, WRITE);
+        lab.awaitConverged(Lab.ALL, WRITE);
     }
 
     /** A node without a Raft link to the leader lags. Its writes are committed, but it rejects reads that would miss them. */
     @Tag("long")
     @ParameterizedTest(name = "packets to the leader dropped: {0}")
     @ValueSource(strings = {"in", "both"})
-    void aNodeThatIsCutOffFromTheLeaderWritesThroughTheThirdNode(String direction, Site site) {
-        String leader = site.leader();
-        String other = Site.others(leader).getFirst();
-        String third = Site.others(leader).getLast();
-        Container cutAt = site.container(leader);
+    void aNodeThatIsCutOffFromTheLeaderWritesThroughTheThirdNode(String direction, Lab lab) {
+        String leader = lab.leader();
+        String other = Lab.others(leader).getFirst();
+        String third = Lab.others(leader).getLast();
+        Container cutAt = lab.container(leader);
         try {
-            cut(cutAt, site.api(other).address(), direction, RAFT_PORT, PEER_PORT);
+            cut(cutAt, lab.api(other).address(), direction, RAFT_PORT, PEER_PORT);
             List<Long> took = new ArrayList<>();
             long revision = 0;
             for (int number = 0; number < CUT_OFF_WRITES; number++) {
-                var write = Waiting.start();
-                revision = SteadyWrites.write(site.api(other), "w" + number, WRITE);
+                var write = PollTimer.start();
+                revision = SteadyWrites.write(lab.api(other), "w" + number, WRITE);
                 took.add(write.elapsed().toMillis());
             }
-            Figures.say(
+            Measurements.print(
                     "%s cut off from the leader (%s): %d writes through it took %s ms",
                     other, direction, took.size(), took);
             String last = "w" + (CUT_OFF_WRITES - 1);
-            Waiting.start().until(last + " on " + third, Site.RECOVERY, () -> {
-                String found = SteadyWrites.read(site.api(third));
+            PollTimer.start().until(last + " on " + third, Lab.RECOVERY, () -> {
+                String found = SteadyWrites.read(lab.api(third));
                 return found.equals(last) ? Optional.empty() : Optional.of("it has " + found);
             });
             StatusRuntimeException late =
-                    assertThrows(StatusRuntimeException.class, () -> SteadyWrites.read(site.api(other)));
+                    assertThrows(StatusRuntimeException.class, () -> SteadyWrites.read(lab.api(other)));
             assertEquals(Status.Code.UNAVAILABLE, late.getStatus().getCode(), late::getMessage);
             assertTrue(
                     String.valueOf(late.getMessage()).contains("and " + revision + " was written through it"),
@@ -164,9 +164,9 @@ final class LeaderIT {
         } finally {
             mend(cutAt);
         }
-        site.awaitConverged(Site.ALL, Site.RECOVERY);
-        assertEquals("w" + (CUT_OFF_WRITES - 1), SteadyWrites.read(site.api(other)));
-        SteadyWrites.clear(site.api(other));
+        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+        assertEquals("w" + (CUT_OFF_WRITES - 1), SteadyWrites.read(lab.api(other)));
+        SteadyWrites.clear(lab.api(other));
     }
 
     /**
@@ -193,8 +193,8 @@ final class LeaderIT {
         node.exec("nft", "delete", "table", "ip", "quorumlb_cut");
     }
 
-    private static Optional<String> stale(Site site, String at, String of, AtomicReference<Duration> oldest) {
-        NodeStatus status = NodeApi.statusOf(site.api(at).status(), of);
+    private static Optional<String> stale(Lab lab, String at, String of, AtomicReference<Duration> oldest) {
+        NodeStatus status = NodeApi.statusOf(lab.api(at).status(), of);
         Duration age = Duration.ofMillis(status.getAgeMillis());
         oldest.accumulateAndGet(age, (known, seen) -> seen.compareTo(known) > 0 ? seen : known);
         boolean fresh = status.getReachable() && age.toMillis() <= 3000;
@@ -202,9 +202,9 @@ final class LeaderIT {
     }
 
     @Test
-    void exactlyOneNodeLeads(Site site) {
-        long leading = Site.NODES.stream()
-                .filter(node -> site.api(node).report().getRole() == RaftRole.RAFT_ROLE_LEADER)
+    void exactlyOneNodeLeads(Lab lab) {
+        long leading = Lab.NODES.stream()
+                .filter(node -> lab.api(node).report().getRole() == RaftRole.RAFT_ROLE_LEADER)
                 .count();
         assertEquals(1, leading);
     }

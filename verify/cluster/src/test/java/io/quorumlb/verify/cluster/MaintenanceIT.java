@@ -35,10 +35,10 @@ final class MaintenanceIT {
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
     @Test
-    void aRollingRestartOfAllMachinesLosesNoPacketAndBreaksNoConnection(Site site) {
-        site.awaitGatewaysAtHome();
-        site.settleHandovers(Site.ALL);
-        Container client = site.container("client").within(LIMIT.multipliedBy(2));
+    void aRollingRestartOfAllMachinesLosesNoPacketAndBreaksNoConnection(Lab lab) {
+        lab.awaitGatewaysReturned();
+        lab.settleHandovers(Lab.ALL);
+        Container client = lab.container("client").withTimeout(LIMIT.multipliedBy(2));
         client.run("rm", "-f", "/run/rolled");
         CompletableFuture<Traffic> packets = CompletableFuture.supplyAsync(
                 () -> Traffic.send(
@@ -53,19 +53,19 @@ final class MaintenanceIT {
                         "/run/rolled"),
                 THREADS);
         SortedMap<Integer, String> broken = new TreeMap<>();
-        try (HeldConnections held = HeldConnections.open(SitePool.WEB, 24_000, 24_199)) {
+        try (HeldConnections held = HeldConnections.open(LabPool.WEB, 24_000, 24_199)) {
             assertEquals(200, held.opened().members().size(), held.opened().toString());
             var over = new AtomicBoolean();
             var rounds = CompletableFuture.runAsync(
                     () -> {
                         while (!over.get()) {
                             broken.putAll(held.ask().broken());
-                            Waiting.start().always("long connections", BETWEEN_ROUNDS, Optional::empty);
+                            PollTimer.start().always("long connections", BETWEEN_ROUNDS, Optional::empty);
                         }
                     },
                     THREADS);
             try {
-                Site.NODES.forEach(node -> restart(site, node));
+                Lab.NODES.forEach(node -> restart(lab, node));
             } finally {
                 over.set(true);
                 rounds.join();
@@ -73,28 +73,30 @@ final class MaintenanceIT {
             }
         }
         Traffic seen = packets.join();
-        Figures.say("all machines restarted: %d connections broke, %s", broken.size(), seen);
+        Measurements.print("all machines restarted: %d connections broke, %s", broken.size(), seen);
         assertEquals(new TreeMap<>(), broken, "broken connections");
         assertEquals(0, seen.lost() + seen.retransmits(), seen.toString());
-        site.awaitConverged(Site.ALL, Site.RECOVERY);
+        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
     }
 
-    private static void restart(Site site, String node) {
-        Container asked = site.container(Site.others(node).getFirst()).within(LIMIT);
-        var since = Waiting.start();
+    private static void restart(Lab lab, String node) {
+        Container asked = lab.container(Lab.others(node).getFirst()).withTimeout(LIMIT);
+        var since = PollTimer.start();
         tell(asked.exec("lbctl", "node", "maintenance", "on", node, "--reason", "new disk"), "can be restarted");
         Duration left = since.elapsed();
-        site.container(node).stop(STOP_SECONDS);
-        site.container(node).start();
+        lab.container(node).stop(STOP_SECONDS);
+        lab.container(node).start();
         tell(asked.exec("lbctl", "node", "maintenance", "off", node), "carries traffic again");
-        Figures.say(
+        Measurements.print(
                 "%s left traffic within %s, was back %s later",
-                node, Figures.millis(left), Figures.millis(since.elapsed().minus(left)));
+                node,
+                Measurements.millis(left),
+                Measurements.millis(since.elapsed().minus(left)));
     }
 
-    private static void tell(Container.Output said, String end) {
-        Figures.say("%s%s", said.err(), said.out().strip());
-        assertEquals(0, said.status(), said.toString());
-        assertTrue(said.out().contains(end), said.toString());
+    private static void tell(Container.Output printed, String end) {
+        Measurements.print("%s%s", printed.err(), printed.out().strip());
+        assertEquals(0, printed.status(), printed.toString());
+        assertTrue(printed.out().contains(end), printed.toString());
     }
 }

@@ -21,100 +21,101 @@ final class MembersIT {
     private static final Duration DETECTION = Duration.ofSeconds(4);
 
     private static final Duration WRITE = Duration.ofSeconds(5);
-    private static final Tables WEIGHTS_3111 = Site.ALL.withWeb("10da32ec0424f2ae");
+    private static final PoolDigests WEIGHTS_3111 = Lab.ALL.withWeb("10da32ec0424f2ae");
 
     @Test
-    void aFrozenMemberLosesItsSlotsInBothPoolsAndEightOthersMoveUnderVersion1(Site site) {
-        SwitchDump before = site.dump("n1");
-        var since = Waiting.start();
+    void aFrozenMemberLosesItsSlotsInBothPoolsAndEightOthersMoveUnderVersion1(Lab lab) {
+        SwitchDump before = lab.dump("n1");
+        var since = PollTimer.start();
         try {
-            site.container("be1").pause();
-            Duration detection = site.awaitInstalled(since, Site.NODES, Site.WITHOUT_BE1, DETECTION);
-            SwitchDump after = site.dump("n1");
-            int collateral = SwitchDump.collateral(SitePool.WEB, before, after, "be1");
-            int collateral2 = SwitchDump.collateral(SitePool.WEB2, before, after, "be1");
-            Figures.say(
+            lab.container("be1").pause();
+            Duration detection = lab.awaitInstalled(since, Lab.NODES, Lab.WITHOUT_BE1, DETECTION);
+            SwitchDump after = lab.dump("n1");
+            int collateral = SwitchDump.collateral(LabPool.WEB, before, after, "be1");
+            int collateral2 = SwitchDump.collateral(LabPool.WEB2, before, after, "be1");
+            Measurements.print(
                     "frozen be1: out of all three switches and both pools after %s, collateral slots: %d in web, %d in web2",
-                    Figures.millis(detection), collateral, collateral2);
+                    Measurements.millis(detection), collateral, collateral2);
             assertEquals(8, collateral);
             assertEquals(0, collateral2);
-            for (SitePool pool : SitePool.values()) {
+            for (LabPool pool : LabPool.values()) {
                 assertEquals(Map.of("be2", 341, "be3", 342, "be4", 341), after.shares(pool), pool.poolName());
-                Traffic traffic = site.traffic(pool, "--count", "100");
+                Traffic traffic = lab.traffic(pool, "--count", "100");
                 assertEquals(100, traffic.answered(), traffic.toString());
                 assertFalse(traffic.members().containsKey("be1"), traffic.toString());
             }
         } finally {
-            site.container("be1").unpause();
+            lab.container("be1").unpause();
         }
-        Duration back = site.awaitConverged(Site.ALL, Duration.ofSeconds(5));
-        Figures.say("thawed be1: back in all three switches after %s", Figures.millis(back));
+        Duration back = lab.awaitConverged(Lab.ALL, Duration.ofSeconds(5));
+        Measurements.print("thawed be1: back in all three switches after %s", Measurements.millis(back));
     }
 
     @Test
-    void aMemberDrainedInOnePoolTakesConnectionsOfTheOtherOnly(Site site) {
+    void aMemberDrainedInOnePoolTakesConnectionsOfTheOtherOnly(Lab lab) {
         try {
-            var since = Waiting.start();
-            long revision = site.api("n2").drain("be1");
-            WaitForGenerationResponse proof = site.api("n2").waitFor(revision, WRITE);
+            var since = PollTimer.start();
+            long revision = lab.api("n2").drain("be1");
+            WaitForGenerationResponse proof = lab.api("n2").waitFor(revision, WRITE);
             Duration proven = since.elapsed();
             assertTrue(proof.getProven(), proof.toString());
-            assertEquals(Site.NODES, proof.getProvenByList());
-            Duration seen = site.awaitInstalled(since, Site.NODES, Site.WEB_WITHOUT_BE1, WRITE);
-            Figures.say(
-                    "drained be1: proven after %s, seen by all after %s", Figures.millis(proven), Figures.millis(seen));
-            Traffic traffic = site.traffic("--count", "100");
+            assertEquals(Lab.NODES, proof.getProvenByList());
+            Duration seen = lab.awaitInstalled(since, Lab.NODES, Lab.WEB_WITHOUT_BE1, WRITE);
+            Measurements.print(
+                    "drained be1: proven after %s, seen by all after %s",
+                    Measurements.millis(proven), Measurements.millis(seen));
+            Traffic traffic = lab.traffic("--count", "100");
             assertEquals(100, traffic.answered(), traffic.toString());
             assertFalse(traffic.members().containsKey("be1"), traffic.toString());
-            Traffic other = site.traffic(SitePool.WEB2, "--count", "100");
+            Traffic other = lab.traffic(LabPool.WEB2, "--count", "100");
             assertEquals(100, other.answered(), other.toString());
             assertTrue(other.members().containsKey("be1"), other.toString());
         } finally {
-            site.api("n3").enable("be1");
+            lab.api("n3").enable("be1");
         }
-        site.awaitConverged(Site.ALL, WRITE);
+        lab.awaitConverged(Lab.ALL, WRITE);
     }
 
     @Test
-    void weightsSetTheShares(Site site) {
+    void weightsSetTheShares(Lab lab) {
         try {
-            long revision = site.api("n1").weigh("be1", 3);
-            WaitForGenerationResponse proof = site.api("n1").waitFor(revision, WRITE);
+            long revision = lab.api("n1").setWeight("be1", 3);
+            WaitForGenerationResponse proof = lab.api("n1").waitFor(revision, WRITE);
             assertTrue(proof.getProven(), proof.toString());
-            site.awaitInstalled(Waiting.start(), Site.NODES, WEIGHTS_3111, WRITE);
+            lab.awaitInstalled(PollTimer.start(), Lab.NODES, WEIGHTS_3111, WRITE);
             assertEquals(
                     Map.of("be1", 513, "be2", 170, "be3", 171, "be4", 170),
-                    site.dump("n3").shares(SitePool.WEB));
+                    lab.dump("n3").shares(LabPool.WEB));
         } finally {
-            site.api("n1").weigh("be1", 1);
+            lab.api("n1").setWeight("be1", 1);
         }
-        site.awaitConverged(Site.ALL, WRITE);
-        Figures.say("weights 3,1,1,1: %s on all three switches, and back", WEIGHTS_3111.web());
+        lab.awaitConverged(Lab.ALL, WRITE);
+        Measurements.print("weights 3,1,1,1: %s on all three switches, and back", WEIGHTS_3111.web());
     }
 
     @Tag("long")
     @Test
-    void aMemberDeletedWhileItServesKeepsItsConnections(Site site) {
+    void aMemberDeletedWhileItServesKeepsItsConnections(Lab lab) {
         String target = "10.99.0.15:80";
-        try (var setup = new Setup(site)) {
-            setup.make("pool", "leaving");
-            setup.make("member", "leaving/be1", "be1", "10.20.0.2:8100", "--pool", "leaving", "--segment", "p2");
-            setup.make("member", "leaving/be3", "be3", "10.20.0.3:8100", "--pool", "leaving", "--segment", "p2");
-            setup.make("listener", "leaving", target, "--pool", "leaving");
-            Waiting.start().until("both members answer", DETECTION, () -> {
-                Traffic traffic = Traffic.send(site.container("client"), target, "--count", "40");
-                boolean so = traffic.lost() == 0 && traffic.members().size() == 2;
-                return so ? Optional.empty() : Optional.of(traffic.toString());
+        try (var setup = new ScratchObjects(lab)) {
+            setup.create("pool", "leaving");
+            setup.create("member", "leaving/be1", "be1", "10.20.0.2:8100", "--pool", "leaving", "--segment", "p2");
+            setup.create("member", "leaving/be3", "be3", "10.20.0.3:8100", "--pool", "leaving", "--segment", "p2");
+            setup.create("listener", "leaving", target, "--pool", "leaving");
+            PollTimer.start().until("both members answer", DETECTION, () -> {
+                Traffic traffic = Traffic.send(lab.container("client"), target, "--count", "40");
+                boolean ok = traffic.lost() == 0 && traffic.members().size() == 2;
+                return ok ? Optional.empty() : Optional.of(traffic.toString());
             });
             try (HeldConnections held = HeldConnections.open(target, 26_000, 26_199)) {
                 assertTrue(held.opened().members().containsValue("be1"), held.opened()::toString);
                 Container.Output deleted = setup.lbctl("member", "delete", "leaving/be1");
                 assertEquals(0, deleted.status(), deleted.err());
-                Waiting.start().until("new connections go to be3 alone", WRITE, () -> {
-                    Traffic traffic = Traffic.send(site.container("client"), target, "--count", "40");
-                    boolean so =
+                PollTimer.start().until("new connections go to be3 alone", WRITE, () -> {
+                    Traffic traffic = Traffic.send(lab.container("client"), target, "--count", "40");
+                    boolean ok =
                             traffic.lost() == 0 && traffic.members().keySet().equals(Set.of("be3"));
-                    return so ? Optional.empty() : Optional.of(traffic.toString());
+                    return ok ? Optional.empty() : Optional.of(traffic.toString());
                 });
                 assertEquals(held.opened(), held.ask(), "all by who served them before");
             }

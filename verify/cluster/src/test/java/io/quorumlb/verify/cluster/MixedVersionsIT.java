@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class MixedVersionsIT {
     private static final String OLD = "n3";
-    private static final List<String> NEW = Site.others(OLD);
+    private static final List<String> NEW = Lab.others(OLD);
     private static final String IMAGE_OLD = "quorumlb/node-released";
     private static final String IMAGE_NEW = "quorumlb/node";
 
@@ -35,116 +35,118 @@ final class MixedVersionsIT {
     private static final Duration ELECTED = Duration.ofMinutes(2);
 
     @Test
-    void upgradesFromTheLastRelease(Site site) {
-        upgradeFrom(site, "491c91d4", 1, List.of("require"));
+    void upgradesFromTheLastRelease(Lab lab) {
+        upgradeFrom(lab, "491c91d4", 1, List.of("require"));
     }
 
     /** The first release had no TLS between nodes, so the upgrade also enables it. */
     @Test
-    void upgradesFromTheFirstRelease(Site site) {
-        upgradeFrom(site, "2f01b72", 0, List.of("accept", "speak", "require"));
+    void upgradesFromTheFirstRelease(Lab lab) {
+        upgradeFrom(lab, "2f01b72", 0, List.of("accept", "speak", "require"));
     }
 
     /** Each node takes the values of {@code peers.tls} one after the other. */
-    private static void upgradeFrom(Site site, String commit, int level, List<String> tlsSteps) {
+    private static void upgradeFrom(Lab lab, String commit, int level, List<String> tlsSteps) {
         LabScript.run("verify/release/released-image", commit);
         try {
-            site.remake("released");
-            NEW.forEach(node -> upgrade(site, node, tlsSteps.getFirst()));
-            assertEquals(IMAGE_OLD, site.container(OLD).image());
+            lab.recreate("released");
+            NEW.forEach(node -> upgrade(lab, node, tlsSteps.getFirst()));
+            assertEquals(IMAGE_OLD, lab.container(OLD).image());
 
-            writesThroughBoth(site);
-            itsVoteDecides(site);
-            lead(site);
-            writesThroughBoth(site);
-            itsVoteDecides(site);
+            writesThroughBoth(lab);
+            itsVoteDecides(lab);
+            lead(lab);
+            writesThroughBoth(lab);
+            itsVoteDecides(lab);
 
             NEW.forEach(node -> {
-                GetClusterStatusResponse status = site.api(node).status();
+                GetClusterStatusResponse status = lab.api(node).status();
                 assertEquals(level, status.getFeatureLevel(), status.toString());
                 assertTrue(status.getFeatureLevelHeldBy().startsWith("node " + OLD), status.getFeatureLevelHeldBy());
             });
         } finally {
-            site.heal();
-            tlsSteps.forEach(tls -> Site.NODES.forEach(node -> upgrade(site, node, tls)));
+            lab.heal();
+            tlsSteps.forEach(tls -> Lab.NODES.forEach(node -> upgrade(lab, node, tls)));
         }
-        Waiting.start().until("a higher feature level", REPLACED, () -> {
-            GetClusterStatusResponse status = site.api(OLD).status();
+        PollTimer.start().until("a higher feature level", REPLACED, () -> {
+            GetClusterStatusResponse status = lab.api(OLD).status();
             int known = NodeApi.reportOf(status, OLD).getFeatureLevel();
             return status.getFeatureLevel() == known && known > level
                     ? Optional.empty()
                     : Optional.of(
                             "%d, held by '%s'".formatted(status.getFeatureLevel(), status.getFeatureLevelHeldBy()));
         });
-        writesThroughBoth(site);
+        writesThroughBoth(lab);
     }
 
-    private static void upgrade(Site site, String node, String peerTls) {
-        site.replace(node, peerTls);
-        assertEquals(IMAGE_NEW, site.container(node).image());
-        Duration converged = site.awaitConverged(Site.ALL, REPLACED);
-        Figures.say("%s upgraded, peers.tls %s: converged %s later", node, peerTls, Figures.millis(converged));
+    private static void upgrade(Lab lab, String node, String peerTls) {
+        lab.replace(node, peerTls);
+        assertEquals(IMAGE_NEW, lab.container(node).image());
+        Duration converged = lab.awaitConverged(Lab.ALL, REPLACED);
+        Measurements.print(
+                "%s upgraded, peers.tls %s: converged %s later", node, peerTls, Measurements.millis(converged));
     }
 
-    private static void writesThroughBoth(Site site) {
-        assertProvenByAll(site, site.api(OLD).drain("be2"));
-        site.awaitInstalled(Waiting.start(), Site.NODES, Site.WEB_WITHOUT_BE2, WRITE);
-        assertProvenByAll(site, site.api(NEW.getFirst()).enable("be2"));
-        site.awaitInstalled(Waiting.start(), Site.NODES, Site.ALL, WRITE);
+    private static void writesThroughBoth(Lab lab) {
+        assertProvenByAll(lab, lab.api(OLD).drain("be2"));
+        lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.WEB_WITHOUT_BE2, WRITE);
+        assertProvenByAll(lab, lab.api(NEW.getFirst()).enable("be2"));
+        lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.ALL, WRITE);
     }
 
-    private static void assertProvenByAll(Site site, long revision) {
-        for (String node : Site.NODES) {
-            WaitForGenerationResponse proof = site.api(node).waitFor(revision, WRITE);
+    private static void assertProvenByAll(Lab lab, long revision) {
+        for (String node : Lab.NODES) {
+            WaitForGenerationResponse proof = lab.api(node).waitFor(revision, WRITE);
             assertTrue(proof.getProven(), proof.toString());
-            assertEquals(Site.NODES, proof.getProvenByList());
+            assertEquals(Lab.NODES, proof.getProvenByList());
         }
     }
 
     /** With one new node frozen, a member goes down only if the released node agrees. */
-    private static void itsVoteDecides(Site site) {
-        String leader = site.leader();
+    private static void itsVoteDecides(Lab lab) {
+        String leader = lab.leader();
         String silent =
                 NEW.stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
-        List<String> voters = Site.others(silent);
-        whileFrozen(site, silent, () -> {
+        List<String> voters = Lab.others(silent);
+        whileFrozen(lab, silent, () -> {
             try {
-                site.container("be1").pause();
-                Duration out = site.awaitInstalled(Waiting.start(), voters, Site.WITHOUT_BE1, DETECTION);
-                Figures.say(
-                        "%s leads, %s is silent: a dead member is out after %s", leader, silent, Figures.millis(out));
+                lab.container("be1").pause();
+                Duration out = lab.awaitInstalled(PollTimer.start(), voters, Lab.WITHOUT_BE1, DETECTION);
+                Measurements.print(
+                        "%s leads, %s is silent: a dead member is out after %s",
+                        leader, silent, Measurements.millis(out));
             } finally {
-                site.container("be1").unpause();
+                lab.container("be1").unpause();
             }
-            site.awaitInstalled(Waiting.start(), voters, Site.ALL, DETECTION);
+            lab.awaitInstalled(PollTimer.start(), voters, Lab.ALL, DETECTION);
         });
-        site.awaitConverged(Site.ALL, REPLACED);
+        lab.awaitConverged(Lab.ALL, REPLACED);
     }
 
     /** Freezes each leader in turn until the released node leads. */
-    private static void lead(Site site) {
-        Waiting.start().until(OLD + " leads", ELECTED, () -> {
-            String leader = site.leader();
+    private static void lead(Lab lab) {
+        PollTimer.start().until(OLD + " leads", ELECTED, () -> {
+            String leader = lab.leader();
             if (leader.equals(OLD)) {
                 return Optional.empty();
             }
             whileFrozen(
-                    site,
+                    lab,
                     leader,
-                    () -> Waiting.start().until("another leads", WRITE, () -> {
-                        String now = site.api(OLD).leader();
+                    () -> PollTimer.start().until("another leads", WRITE, () -> {
+                        String now = lab.api(OLD).leader();
                         return now.isEmpty() || now.equals(leader)
                                 ? Optional.of("leader is '" + now + "'")
                                 : Optional.empty();
                     }));
             return Optional.of(leader + " has led until now");
         });
-        site.awaitConverged(Site.ALL, REPLACED);
-        assertEquals(OLD, site.leader());
+        lab.awaitConverged(Lab.ALL, REPLACED);
+        assertEquals(OLD, lab.leader());
     }
 
-    private static void whileFrozen(Site site, String node, Runnable what) {
-        Container container = site.container(node);
+    private static void whileFrozen(Lab lab, String node, Runnable what) {
+        Container container = lab.container(node);
         String controller = container.run("cat", "/run/quorumlb/controller.pid").strip();
         container.run("kill", "-STOP", controller);
         try {

@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 
 /** One node's API, reached from the host over the control network. */
 final class NodeApi implements AutoCloseable {
-    private static final String POOL = SitePool.WEB.poolName();
+    private static final String POOL = LabPool.WEB.poolName();
     private static final int WEIGHT = 1;
     private static final int API_PORT = 7400;
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
@@ -57,7 +57,7 @@ final class NodeApi implements AutoCloseable {
     /** Connects as the lab's admin. The certificates exist once the lab is up. */
     private synchronized ManagedChannel channel() {
         if (channel.isEmpty()) {
-            channel = Optional.of(channel(SiteAccess.administrator()));
+            channel = Optional.of(channel(LabCredentials.administrator()));
         }
         return channel.get();
     }
@@ -156,7 +156,7 @@ final class NodeApi implements AutoCloseable {
 
     /** Describes the nodes whose gateways have failed over; empty if there are none. */
     Optional<String> gatewaysAway() {
-        List<String> away = Site.NODES.stream()
+        List<String> away = Lab.NODES.stream()
                 .filter(node -> gatewayOwners(node).stream().anyMatch(owner -> !owner.equals(node)))
                 .toList();
         return away.isEmpty() ? Optional.empty() : Optional.of("away are those of " + away);
@@ -182,7 +182,7 @@ final class NodeApi implements AutoCloseable {
     }
 
     /** Changes a pool's guards and returns all of them. An empty change only reads them. */
-    PoolGuards guard(String pool, PoolGuards change) {
+    PoolGuards setGuards(String pool, PoolGuards change) {
         return service(WRITE_TIMEOUT)
                 .setPoolGuards(SetPoolGuardsRequest.newBuilder()
                         .setPool(pool)
@@ -212,7 +212,7 @@ final class NodeApi implements AutoCloseable {
     }
 
     /** Sets the weight of a member of pool web; returns the revision of the configuration. */
-    long weigh(String member, int weight) {
+    long setWeight(String member, int weight) {
         return service(WRITE_TIMEOUT)
                 .setMemberWeight(SetMemberWeightRequest.newBuilder()
                         .setPool(POOL)

@@ -14,12 +14,12 @@ final class OpenEndedTraffic {
     private final CompletableFuture<Traffic> traffic;
 
     /** Starts the given number of connections per second. */
-    OpenEndedTraffic(Site site, int rate) {
-        client = site.container("client").within(TIME_MAX.plusMinutes(1));
+    OpenEndedTraffic(Lab lab, int rate) {
+        client = lab.container("client").withTimeout(TIME_MAX.plusMinutes(1));
         traffic = CompletableFuture.supplyAsync(
                 () -> Traffic.send(
                         client,
-                        SitePool.WEB,
+                        LabPool.WEB,
                         "--rate",
                         Integer.toString(rate),
                         "--seconds",

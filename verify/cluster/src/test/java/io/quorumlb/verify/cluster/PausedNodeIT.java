@@ -38,58 +38,58 @@ final class PausedNodeIT {
     }
 
     @AfterEach
-    void clear(Site site) {
-        SteadyWrites.clear(site.api("n1"));
+    void clear(Lab lab) {
+        SteadyWrites.clear(lab.api("n1"));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("pauses")
-    void aFrozenLeaderIsFencedAndComesBack(Duration pause, Site site) {
-        freeze(site, site.leader(), pause);
+    void aFrozenLeaderIsFencedAndComesBack(Duration pause, Lab lab) {
+        freeze(lab, lab.leader(), pause);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("pauses")
-    void aFrozenFollowerIsNotMissedAndComesBack(Duration pause, Site site) {
-        freeze(site, Site.others(site.leader()).getFirst(), pause);
+    void aFrozenFollowerIsNotMissedAndComesBack(Duration pause, Lab lab) {
+        freeze(lab, Lab.others(lab.leader()).getFirst(), pause);
     }
 
-    private static void freeze(Site site, String frozen, Duration pause) {
-        boolean led = site.leader().equals(frozen);
-        long term = site.api(frozen).report().getTerm();
-        var writes = new SteadyWrites(site.api(Site.others(frozen).getLast()));
+    private static void freeze(Lab lab, String frozen, Duration pause) {
+        boolean led = lab.leader().equals(frozen);
+        long term = lab.api(frozen).report().getTerm();
+        var writes = new SteadyWrites(lab.api(Lab.others(frozen).getLast()));
         CompletableFuture<Optional<Long>> late;
         Duration back;
         Duration calm;
         try (writes) {
-            Waiting.start()
+            PollTimer.start()
                     .until(
                             "writes before the pause",
                             REJOIN,
                             () -> writes.answered().size() > CALM_WRITES ? Optional.empty() : Optional.of("too few"));
             calm = writes.percentile(99);
-            site.container(frozen).pause();
+            lab.container(frozen).pause();
             try {
                 // The node receives this write when it resumes, and may still believe that it leads.
-                late = CompletableFuture.supplyAsync(() -> writeThrough(site.api(frozen), pause.plus(REJOIN)));
+                late = CompletableFuture.supplyAsync(() -> writeThrough(lab.api(frozen), pause.plus(REJOIN)));
                 LockSupport.parkNanos(pause.toNanos());
             } finally {
-                site.container(frozen).unpause();
+                lab.container(frozen).unpause();
             }
             // The node has to apply all writes that it missed.
-            back = site.awaitConverged(Site.ALL, REJOIN.plus(pause.dividedBy(4)));
+            back = lab.awaitConverged(Lab.ALL, REJOIN.plus(pause.dividedBy(4)));
         }
-        Figures.say(
+        Measurements.print(
                 "%s %s frozen for %d s, writes through %s: %s; the frozen node's own write %s; all converged %s after it woke",
                 led ? "leader" : "follower",
                 frozen,
                 pause.toSeconds(),
-                Site.others(frozen).getLast(),
+                Lab.others(frozen).getLast(),
                 writes,
                 late.join().map("is revision %d"::formatted).orElse("was refused"),
-                Figures.millis(back));
+                Measurements.millis(back));
         if (led) {
-            assertTrue(site.api(frozen).report().getTerm() > term, "another one has led");
+            assertTrue(lab.api(frozen).report().getTerm() > term, "another one has led");
         }
         assertEquals(List.of(), writes.failures());
         // A busy host slows elections down as much as writes.
@@ -99,9 +99,9 @@ final class PausedNodeIT {
                 () -> "%s, with a limit of %d ms".formatted(writes, limit.toMillis()));
         SortedMap<Long, String> answered = new TreeMap<>(writes.answered());
         late.join().ifPresent(revision -> answered.put(revision, LATE));
-        Site.NODES.forEach(node -> assertEquals(
+        Lab.NODES.forEach(node -> assertEquals(
                 answered.lastEntry().getValue(),
-                SteadyWrites.read(site.api(node)),
+                SteadyWrites.read(lab.api(node)),
                 () -> "the last write, as " + node + " has it"));
     }
 
@@ -109,7 +109,7 @@ final class PausedNodeIT {
         try {
             return Optional.of(SteadyWrites.write(node, LATE, limit));
         } catch (StatusRuntimeException e) {
-            Figures.say("write through the frozen %s: %s", node.node(), e.getStatus());
+            Measurements.print("write through the frozen %s: %s", node.node(), e.getStatus());
             return Optional.empty();
         }
     }

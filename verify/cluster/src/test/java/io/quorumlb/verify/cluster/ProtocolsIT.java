@@ -36,37 +36,38 @@ final class ProtocolsIT {
     /** Uses one pool per address family that has both a UDP and an HTTP listener. */
     @ParameterizedTest
     @EnumSource(names = {"WEB2", "WEB6"})
-    void tcpAndUdpGoWhereTheHashSaysThroughEachNode(SitePool pool, Site site) {
-        SortedMap<Integer, String> tcp = predicted(pool, SlotPrediction.TCP, SitePool.VIP_PORT);
+    void tcpAndUdpGoWhereTheHashSaysThroughEachNode(LabPool pool, Lab lab) {
+        SortedMap<Integer, String> tcp = predicted(pool, SlotPrediction.TCP, LabPool.VIP_PORT);
         SortedMap<Integer, String> udp = predicted(pool, SlotPrediction.UDP, DNS);
         try {
-            for (String node : Site.NODES) {
-                site.router().pin(node);
-                assertEquals(tcp, send(site, pool.target()).memberByPort(), "TCP through " + node);
-                assertEquals(udp, send(site, pool.target(DNS), "--udp").memberByPort(), "UDP through " + node);
+            for (String node : Lab.NODES) {
+                lab.router().pin(node);
+                assertEquals(tcp, send(lab, pool.target()).memberByPort(), "TCP through " + node);
+                assertEquals(udp, send(lab, pool.target(DNS), "--udp").memberByPort(), "UDP through " + node);
             }
         } finally {
-            site.router().unpin();
+            lab.router().unpin();
         }
-        Figures.say("pool %s: 200 TCP and 200 UDP requests through each of three nodes as predicted", pool.poolName());
+        Measurements.print(
+                "pool %s: 200 TCP and 200 UDP requests through each of three nodes as predicted", pool.poolName());
     }
 
     @ParameterizedTest
     @EnumSource(names = {"WEB2", "WEB6"})
-    void aRangeSharesTheTableAndIsGoneWhenItIsDeleted(SitePool pool, Site site) {
-        try (Setup setup = new Setup(site)) {
-            setup.make("listener", "range", pool.vip(), "--port", "8090-8092", "--pool", pool.poolName());
+    void aRangeSharesTheTableAndIsGoneWhenItIsDeleted(LabPool pool, Lab lab) {
+        try (ScratchObjects setup = new ScratchObjects(lab)) {
+            setup.create("listener", "range", pool.vip(), "--port", "8090-8092", "--pool", pool.poolName());
             for (int port : List.of(8090, 8092)) {
-                awaitAnswer(site, pool.target(port));
+                awaitAnswer(lab, pool.target(port));
                 assertEquals(
                         predicted(pool, SlotPrediction.TCP, port),
-                        send(site, pool.target(port)).memberByPort(),
+                        send(lab, pool.target(port)).memberByPort(),
                         "port " + port);
             }
-            assertEquals(0, once(site, pool.target(8093)).answered(), "port 8093 lies outside");
+            assertEquals(0, once(lab, pool.target(8093)).answered(), "port 8093 lies outside");
         }
-        Waiting.start().until("the range is closed", SOON, () -> {
-            int answered = once(site, pool.target(8090)).answered();
+        PollTimer.start().until("the range is closed", SOON, () -> {
+            int answered = once(lab, pool.target(8090)).answered();
             return answered == 0 ? Optional.empty() : Optional.of(answered + " answered");
         });
     }
@@ -78,22 +79,22 @@ final class ProtocolsIT {
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"10.20.0.22/24, 10.20.0.22:8080, 10.99.0.14", "fd00:20::22/64, [fd00:20::22]:8080, fd00:99::14"})
-    void allPortsThenAnyProtocolOfOnePool(String address, String member, String vip, Site site) {
-        site.container("be1").exec("ip", "address", "add", address, "dev", "eth0");
-        try (Setup setup = new Setup(site)) {
-            setup.make("pool", "wide", "--monitor", "tcp");
-            setup.make("member", "wide/be1", "be1", member, "--pool", "wide", "--segment", "p2");
+    void allPortsThenAnyProtocolOfOnePool(String address, String member, String vip, Lab lab) {
+        lab.container("be1").exec("ip", "address", "add", address, "dev", "eth0");
+        try (ScratchObjects setup = new ScratchObjects(lab)) {
+            setup.create("pool", "wide", "--monitor", "tcp");
+            setup.create("member", "wide/be1", "be1", member, "--pool", "wide", "--segment", "p2");
             for (List<String> kind : List.of(List.of("--port", "all"), List.of("--protocol", "any"))) {
                 List<String> arguments = new ArrayList<>(List.of(vip, "--pool", "wide"));
                 arguments.addAll(kind);
-                setup.make("listener", "wide", arguments.toArray(String[]::new));
+                setup.create("listener", "wide", arguments.toArray(String[]::new));
                 for (int port : List.of(8081, 8092)) {
-                    awaitAnswer(site, target(vip, port));
-                    Traffic traffic = send(site, target(vip, port));
+                    awaitAnswer(lab, target(vip, port));
+                    Traffic traffic = send(lab, target(vip, port));
                     assertEquals(REQUESTS, traffic.members().getOrDefault("be1", 0), kind + ": " + traffic);
                 }
                 // A busy node may time out instead of rejecting, so retry.
-                Waiting.start().until("a second listener is refused", SOON, () -> {
+                PollTimer.start().until("a second listener is refused", SOON, () -> {
                     Container.Output second =
                             setup.lbctl("listener", "create", "second", target(vip, 80), "--pool", "wide");
                     boolean refused = second.status() == 1
@@ -103,16 +104,16 @@ final class ProtocolsIT {
                 setup.undoLast();
             }
         } finally {
-            site.container("be1").exec("ip", "address", "del", address, "dev", "eth0");
+            lab.container("be1").exec("ip", "address", "del", address, "dev", "eth0");
         }
-        site.awaitConverged(Site.ALL, SOON);
+        lab.awaitConverged(Lab.ALL, SOON);
     }
 
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"WEB2, fd00:99::77, [fd00:20::9]:80, IPV6", "WEB6, 10.99.0.77, 10.20.0.9:80, IPV4"})
-    void mixedVersionsOfIpAreRefused(SitePool pool, String vip, String member, String family, Site site) {
-        Setup setup = new Setup(site);
+    void mixedVersionsOfIpAreRefused(LabPool pool, String vip, String member, String family, Lab lab) {
+        ScratchObjects setup = new ScratchObjects(lab);
         Container.Output listener =
                 setup.lbctl("listener", "create", "mixed", vip, "--port", "80", "--pool", pool.poolName());
         assertEquals(1, listener.status());
@@ -125,69 +126,69 @@ final class ProtocolsIT {
 
     @Tag("long")
     @Test
-    void aMemberWhoseUdpServiceStopsIsTakenOut(Site site) {
-        takesOut("[fd00:20::2]:5354", "[fd00:20::3]:5354", site);
+    void aMemberWhoseUdpServiceStopsIsTakenOut(Lab lab) {
+        takesOut("[fd00:20::2]:5354", "[fd00:20::3]:5354", lab);
     }
 
     @Tag("long")
     @Test
-    void aMemberOfIpv4WhoseUdpServiceStopsIsTakenOut(Site site) {
-        takesOut("10.20.0.2:5354", "10.20.0.3:5354", site);
+    void aMemberOfIpv4WhoseUdpServiceStopsIsTakenOut(Lab lab) {
+        takesOut("10.20.0.2:5354", "10.20.0.3:5354", lab);
     }
 
-    private static void takesOut(String be1, String be3, Site site) {
-        try (Setup setup = new Setup(site)) {
-            setup.make("pool", "dns", "--monitor", "udp", "--payload", "ping", "--expect", "\"said\": \"ping\"");
-            setup.make("member", "dns/be1", "be1", be1, "--pool", "dns", "--segment", "p2");
-            setup.make("member", "dns/be3", "be3", be3, "--pool", "dns", "--segment", "p2");
-            awaitMember(site, "be1", "takes traffic", status -> status.getEffectiveWeight() == WEIGHT);
-            site.container("be1").run("touch", "/run/deaf");
-            Duration out = awaitMember(site, "be1", "is out", status -> status.getEffectiveWeight() == 0);
+    private static void takesOut(String be1, String be3, Lab lab) {
+        try (ScratchObjects setup = new ScratchObjects(lab)) {
+            setup.create("pool", "dns", "--monitor", "udp", "--payload", "ping", "--expect", "\"said\": \"ping\"");
+            setup.create("member", "dns/be1", "be1", be1, "--pool", "dns", "--segment", "p2");
+            setup.create("member", "dns/be3", "be3", be3, "--pool", "dns", "--segment", "p2");
+            awaitMember(lab, "be1", "takes traffic", status -> status.getEffectiveWeight() == WEIGHT);
+            lab.container("be1").run("touch", "/run/deaf");
+            Duration out = awaitMember(lab, "be1", "is out", status -> status.getEffectiveWeight() == 0);
             awaitMember(
-                    site,
+                    lab,
                     "be1",
                     "is seen unreachable by all",
                     status -> observations(status, Health.HEALTH_DOWN).stream()
                                     .filter(seen -> seen.getDetail().equals("port unreachable"))
                                     .count()
-                            == Site.NODES.size());
-            awaitMember(site, "be3", "stays", status -> status.getEffectiveWeight() == WEIGHT);
-            Figures.say("UDP service of %s stopped: out of the table after %s", be1, Figures.millis(out));
-            site.container("be1").run("rm", "/run/deaf");
-            awaitMember(site, "be1", "is back", status -> status.getEffectiveWeight() == WEIGHT);
+                            == Lab.NODES.size());
+            awaitMember(lab, "be3", "stays", status -> status.getEffectiveWeight() == WEIGHT);
+            Measurements.print("UDP service of %s stopped: out of the table after %s", be1, Measurements.millis(out));
+            lab.container("be1").run("rm", "/run/deaf");
+            awaitMember(lab, "be1", "is back", status -> status.getEffectiveWeight() == WEIGHT);
         } finally {
-            site.container("be1").exec("rm", "-f", "/run/deaf");
+            lab.container("be1").exec("rm", "-f", "/run/deaf");
         }
-        site.awaitConverged(Site.ALL, SOON);
+        lab.awaitConverged(Lab.ALL, SOON);
     }
 
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"10.20.0.2:5355", "[fd00:20::2]:5355"})
-    void silenceIsUpOnlyWhereItIsAskedForAndShownAsWeak(String be1, Site site) {
-        try (Setup setup = new Setup(site)) {
-            setup.make("pool", "dns", "--monitor", "udp", "--payload", "quiet", "--silence-up");
-            setup.make("member", "dns/be1", "be1", be1, "--pool", "dns", "--segment", "p2");
+    void silenceIsUpOnlyWhereItIsAskedForAndShownAsWeak(String be1, Lab lab) {
+        try (ScratchObjects setup = new ScratchObjects(lab)) {
+            setup.create("pool", "dns", "--monitor", "udp", "--payload", "quiet", "--silence-up");
+            setup.create("member", "dns/be1", "be1", be1, "--pool", "dns", "--segment", "p2");
             awaitMember(
-                    site,
+                    lab,
                     "be1",
                     "is weakly up",
                     status -> status.getEffectiveWeight() == WEIGHT
                             && observations(status, Health.HEALTH_UP).stream()
                                             .filter(seen -> seen.getDetail().startsWith("weak: no answer"))
                                             .count()
-                                    == Site.NODES.size());
+                                    == Lab.NODES.size());
             String listed = setup.lbctl("member", "list", "--pool", "dns").out();
             assertTrue(listed.contains("(weak: no answer within 500 ms counts as up)"), listed);
-            site.container("be1").run("touch", "/run/deaf");
-            awaitMember(site, "be1", "an unreachable port is no silence", status -> status.getEffectiveWeight() == 0);
+            lab.container("be1").run("touch", "/run/deaf");
+            awaitMember(lab, "be1", "an unreachable port is no silence", status -> status.getEffectiveWeight() == 0);
         } finally {
-            site.container("be1").exec("rm", "-f", "/run/deaf");
+            lab.container("be1").exec("rm", "-f", "/run/deaf");
         }
-        site.awaitConverged(Site.ALL, SOON);
+        lab.awaitConverged(Lab.ALL, SOON);
     }
 
-    private static SortedMap<Integer, String> predicted(SitePool pool, int protocol, int port) {
+    private static SortedMap<Integer, String> predicted(LabPool pool, int protocol, int port) {
         SlotTable table = pool.tableWithout(List.of());
         SortedMap<Integer, String> members = new TreeMap<>();
         for (int source = FIRST_PORT; source < FIRST_PORT + REQUESTS; source++) {
@@ -197,29 +198,29 @@ final class ProtocolsIT {
         return members;
     }
 
-    private static Traffic send(Site site, String target, String... options) {
+    private static Traffic send(Lab lab, String target, String... options) {
         List<String> arguments = new ArrayList<>(List.of("--source-ports", PORTS));
         arguments.addAll(List.of(options));
-        Traffic traffic = Traffic.send(site.container("client"), target, arguments.toArray(String[]::new));
+        Traffic traffic = Traffic.send(lab.container("client"), target, arguments.toArray(String[]::new));
         assertEquals(REQUESTS, traffic.answered(), target + ": " + traffic);
         return traffic;
     }
 
-    private static Traffic once(Site site, String target) {
-        return Traffic.send(site.container("client"), target, "--count", "2", "--timeout", "1");
+    private static Traffic once(Lab lab, String target) {
+        return Traffic.send(lab.container("client"), target, "--count", "2", "--timeout", "1");
     }
 
     /** Waits until a new listener works on all nodes, with enough requests to be likely to reach each one. */
-    private static void awaitAnswer(Site site, String target) {
-        Waiting.start().until(target + " answers", SOON, () -> {
-            Traffic traffic = Traffic.send(site.container("client"), target, "--count", "30", "--timeout", "1");
+    private static void awaitAnswer(Lab lab, String target) {
+        PollTimer.start().until(target + " answers", SOON, () -> {
+            Traffic traffic = Traffic.send(lab.container("client"), target, "--count", "30", "--timeout", "1");
             return traffic.lost() == 0 ? Optional.empty() : Optional.of(traffic.toString());
         });
     }
 
-    private static Duration awaitMember(Site site, String name, String what, Predicate<MemberStatus> right) {
-        return Waiting.start().until(name + " " + what, SOON, () -> {
-            List<MemberStatus> found = site.api("n1").members().stream()
+    private static Duration awaitMember(Lab lab, String name, String what, Predicate<MemberStatus> right) {
+        return PollTimer.start().until(name + " " + what, SOON, () -> {
+            List<MemberStatus> found = lab.api("n1").members().stream()
                     .filter(status -> status.getMember().getPool().equals("dns"))
                     .filter(status -> status.getMember().getName().equals(name))
                     .toList();

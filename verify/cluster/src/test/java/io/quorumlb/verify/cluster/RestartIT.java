@@ -25,54 +25,54 @@ final class RestartIT {
     private static final Duration RESTART = Duration.ofMinutes(2);
 
     @Test
-    void aRestartedSiteServesTheSameGenerationWithoutTheDeadMember(Site site) {
+    void aRestartedSiteServesTheSameGenerationWithoutTheDeadMember(Lab lab) {
         try {
-            site.container("be1").stop(0);
-            site.awaitInstalled(Waiting.start(), Site.NODES, Site.WITHOUT_BE1, DETECTION);
+            lab.container("be1").stop(0);
+            lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.WITHOUT_BE1, DETECTION);
             // Otherwise a node that returns late would settle the handover with an extra generation.
-            site.settleHandovers(Site.WITHOUT_BE1);
-            List<Long> generations = generations(site);
-            var since = Waiting.start();
-            restart(site);
-            Figures.say("eight containers restarted within %s", Figures.millis(since.elapsed()));
+            lab.settleHandovers(Lab.WITHOUT_BE1);
+            List<Long> generations = generations(lab);
+            var since = PollTimer.start();
+            restart(lab);
+            Measurements.print("eight containers restarted within %s", Measurements.millis(since.elapsed()));
             since.until("converged after the restart", RESTART, () -> {
-                Optional<String> wrong = Site.NODES.stream()
-                        .filter(node -> ownedByDead(site, node))
+                Optional<String> wrong = Lab.NODES.stream()
+                        .filter(node -> ownedByDead(lab, node))
                         .findFirst();
                 if (wrong.isPresent()) {
                     throw new AssertionError("the dead member owns slots on " + wrong.get());
                 }
-                return Site.NODES.stream()
-                        .map(node -> site.installed(node, Site.WITHOUT_BE1))
+                return Lab.NODES.stream()
+                        .map(node -> lab.installed(node, Lab.WITHOUT_BE1))
                         .flatMap(Optional::stream)
                         .findFirst();
             });
             Duration took = since.elapsed();
-            site.awaitConverged(Site.WITHOUT_BE1, RESTART);
-            Figures.say(
+            lab.awaitConverged(Lab.WITHOUT_BE1, RESTART);
+            Measurements.print(
                     "restarted site: %s on all three switches after %s, routes after %s, the dead member never owned a slot",
-                    Site.WITHOUT_BE1, Figures.millis(took), Figures.millis(since.elapsed()));
-            assertEquals(generations, generations(site), "generations");
-            for (SitePool pool : SitePool.values()) {
-                Traffic traffic = site.traffic(pool, "--count", "100");
+                    Lab.WITHOUT_BE1, Measurements.millis(took), Measurements.millis(since.elapsed()));
+            assertEquals(generations, generations(lab), "generations");
+            for (LabPool pool : LabPool.values()) {
+                Traffic traffic = lab.traffic(pool, "--count", "100");
                 assertEquals(100, traffic.answered(), traffic.toString());
                 assertFalse(traffic.members().containsKey("be1"), traffic.toString());
             }
         } finally {
-            site.container("be1").start();
+            lab.container("be1").start();
         }
-        Duration back = site.awaitConverged(Site.ALL, Duration.ofSeconds(10));
-        Figures.say("revived member: back after %s", Figures.millis(back));
+        Duration back = lab.awaitConverged(Lab.ALL, Duration.ofSeconds(10));
+        Measurements.print("revived member: back after %s", Measurements.millis(back));
     }
 
     /** Stops the nodes first. Otherwise they would see the members fail and commit that. */
-    private static void restart(Site site) {
+    private static void restart(Lab lab) {
         List<String> all =
-                Stream.of(Site.NODES, LIVING_PEERS).flatMap(List::stream).toList();
+                Stream.of(Lab.NODES, LIVING_PEERS).flatMap(List::stream).toList();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            atOnce(threads, Site.NODES, host -> site.container(host).stop(20));
-            atOnce(threads, LIVING_PEERS, host -> site.container(host).stop(20));
-            atOnce(threads, all, host -> site.container(host).start());
+            atOnce(threads, Lab.NODES, host -> lab.container(host).stop(20));
+            atOnce(threads, LIVING_PEERS, host -> lab.container(host).stop(20));
+            atOnce(threads, all, host -> lab.container(host).start());
         }
     }
 
@@ -84,16 +84,16 @@ final class RestartIT {
     }
 
     /** A switch that does not respond yet forwards nothing. */
-    private static boolean ownedByDead(Site site, String node) {
-        Container.Output dump = site.container(node).exec("ovs-ofctl", "-O", "OpenFlow15", "dump-flows", "br-lb");
+    private static boolean ownedByDead(Lab lab, String node) {
+        Container.Output dump = lab.container(node).exec("ovs-ofctl", "-O", "OpenFlow15", "dump-flows", "br-lb");
         return dump.status() == 0
-                && Stream.of(SitePool.values())
+                && Stream.of(LabPool.values())
                         .anyMatch(pool ->
                                 SwitchDump.parse(dump.out()).shares(pool).containsKey("be1"));
     }
 
-    private static List<Long> generations(Site site) {
-        return site.api("n1").status().getPoolsList().stream()
+    private static List<Long> generations(Lab lab) {
+        return lab.api("n1").status().getPoolsList().stream()
                 .map(PoolStatus::getGeneration)
                 .toList();
     }

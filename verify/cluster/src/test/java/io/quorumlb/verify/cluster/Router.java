@@ -21,9 +21,9 @@ final class Router {
     }
 
     /** Returns the nodes that the routes to each pool's VIP lead to. */
-    SortedMap<SitePool, SortedSet<String>> hops() {
-        SortedMap<SitePool, SortedSet<String>> nodes = new TreeMap<>();
-        for (SitePool pool : SitePool.values()) {
+    SortedMap<LabPool, SortedSet<String>> hops() {
+        SortedMap<LabPool, SortedSet<String>> nodes = new TreeMap<>();
+        for (LabPool pool : LabPool.values()) {
             SortedSet<String> hops = new TreeSet<>();
             HOP.matcher(container.run("ip", family(pool), "route", "show", pool.vip()))
                     .results()
@@ -35,14 +35,14 @@ final class Router {
 
     /** Routes all VIP traffic to one node, overriding the BGP routes. */
     void pin(String node) {
-        for (SitePool pool : SitePool.values()) {
+        for (LabPool pool : LabPool.values()) {
             container.run("ip", family(pool), "route", "replace", pool.vip(), "via", uplink(pool, node), "metric", "1");
         }
     }
 
     /** Undoes {@link #pin}; nothing happens if there is nothing to undo. */
     void unpin() {
-        for (SitePool pool : SitePool.values()) {
+        for (LabPool pool : LabPool.values()) {
             container.exec("ip", family(pool), "route", "del", pool.vip(), "metric", "1");
         }
     }
@@ -53,11 +53,11 @@ final class Router {
         return node.matches() ? "n" + node.group(1) : mac;
     }
 
-    private static String family(SitePool pool) {
+    private static String family(LabPool pool) {
         return pool.family() == IpFamily.IPV6 ? "-6" : "-4";
     }
 
-    private static String uplink(SitePool pool, String node) {
+    private static String uplink(LabPool pool, String node) {
         return (pool.family() == IpFamily.IPV6 ? "fd00:10::1" : "10.10.0.1") + node.substring(1);
     }
 

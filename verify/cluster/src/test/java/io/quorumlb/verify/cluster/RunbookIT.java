@@ -41,18 +41,18 @@ final class RunbookIT {
             "operations/backup",
             "operations/recovery");
 
-    private static final Path SITE = LabScript.ROOT.resolve("docs/examples/compose.yaml");
+    private static final Path MANIFEST = LabScript.ROOT.resolve("docs/examples/compose.yaml");
     /** Matches a command on its own line or between backquotes. */
     private static final Pattern COMMAND = Pattern.compile("(?m)^ *(lbctl .*)$|`((?:lbctl|ovs-ofctl) [^`\n]+)`");
 
     /** The scratch directory for the files that the commands create. */
-    private static final String HERE = "mkdir -p /run/runbook && cd /run/runbook && ";
+    private static final String IN_SCRATCH_DIRECTORY = "mkdir -p /run/runbook && cd /run/runbook && ";
 
     /** Commands that this test skips, each with the reason or the test that covers it. */
-    private static final List<Pattern> ELSEWHERE = List.of(
-            // NodeChangesIT and MaintenanceIT
+    private static final List<Pattern> SKIPPED = List.of(
+            // MembershipIT and MaintenanceIT
             Pattern.compile("lbctl node (add|replace|remove|maintenance) .*"),
-            // HashesIT: all connections break
+            // HashCompatibilityIT: all connections break
             Pattern.compile("lbctl cluster slot-function .*"),
             // never ends
             Pattern.compile("lbctl watch"),
@@ -65,27 +65,27 @@ final class RunbookIT {
      * @param words matches the placeholder
      * @param here the replacement
      */
-    private record Word(Pattern words, String here) {
-        static Word of(String words, String here) {
-            return new Word(Pattern.compile(words), here);
+    private record Placeholder(Pattern words, String here) {
+        static Placeholder of(String words, String here) {
+            return new Placeholder(Pattern.compile(words), here);
         }
     }
 
-    private static final List<Word> WORDS = List.of(
-            Word.of("\\s+#.*", ""),
-            Word.of("--csr node", "--csr n1/node"),
-            Word.of("POOL/MEMBER", "tried/be1"),
-            Word.of("\\bweb\\b|\\bweb(?=-tls|2)|\\bPOOL\\b|\\bLISTENER\\b|\\bOLD\\b", "tried"),
-            Word.of("NEW VIP", "tried-new 10.99.0.22"),
-            Word.of("NAME VIP", "tried-udp 10.99.0.21"),
-            Word.of("NODE:7403", "https://172.30.0.12:7403"),
-            Word.of("\\bMAC\\b", "none"),
-            Word.of("NEW-ADDRESS", "10.20.0.3:8101"),
-            Word.of("\\bNODE\\b|\\bn4\\b", "n2"),
-            Word.of("\\b5[78]\\b|\\bREVISION\\b|(?<=revision )N\\b", "$REVISION"),
-            Word.of("\\bGENERATION\\b|\\bN\\b", "1"),
-            Word.of("\\bPOLICY\\b", "drop"),
-            Word.of("\\.\\.\\.", "tried"));
+    private static final List<Placeholder> PLACEHOLDERS = List.of(
+            Placeholder.of("\\s+#.*", ""),
+            Placeholder.of("--csr node", "--csr n1/node"),
+            Placeholder.of("POOL/MEMBER", "tried/be1"),
+            Placeholder.of("\\bweb\\b|\\bweb(?=-tls|2)|\\bPOOL\\b|\\bLISTENER\\b|\\bOLD\\b", "tried"),
+            Placeholder.of("NEW VIP", "tried-new 10.99.0.22"),
+            Placeholder.of("NAME VIP", "tried-udp 10.99.0.21"),
+            Placeholder.of("NODE:7403", "https://172.30.0.12:7403"),
+            Placeholder.of("\\bMAC\\b", "none"),
+            Placeholder.of("NEW-ADDRESS", "10.20.0.3:8101"),
+            Placeholder.of("\\bNODE\\b|\\bn4\\b", "n2"),
+            Placeholder.of("\\b5[78]\\b|\\bREVISION\\b|(?<=revision )N\\b", "$REVISION"),
+            Placeholder.of("\\bGENERATION\\b|\\bN\\b", "1"),
+            Placeholder.of("\\bPOLICY\\b", "drop"),
+            Placeholder.of("\\.\\.\\.", "tried"));
 
     private static SequencedSet<String> commands() throws IOException {
         SequencedSet<String> commands = new LinkedHashSet<>();
@@ -95,7 +95,7 @@ final class RunbookIT {
         }
         COMMAND.matcher(text).results().forEach(found -> {
             String command = found.group(1) == null ? found.group(2) : found.group(1);
-            for (Word word : WORDS) {
+            for (Placeholder word : PLACEHOLDERS) {
                 command = word.words().matcher(command).replaceAll(word.here().replace("$", "\\$"));
             }
             commands.add(command.strip());
@@ -105,11 +105,11 @@ final class RunbookIT {
 
     @Test
     @Timeout(600)
-    void everyCommandDoesWhatItIsAskedOrSaysWhyNot(Site site) throws IOException {
-        Container node = site.container("n1");
+    void everyCommandDoesWhatItIsAskedOrSaysWhyNot(Lab lab) throws IOException {
+        Container node = lab.container("n1");
         List<String> wrong = new ArrayList<>();
         try {
-            node.shell(HERE
+            node.shell(IN_SCRATCH_DIRECTORY
                     + "lbctl pool create tried --slots 256 --path /health --label team=a && lbctl pool create tried2 --path /health"
                     + " && lbctl member create be1 --pool tried --segment p2 10.20.0.2:8100"
                     + " && lbctl member create be3 --pool tried --segment p2 10.20.0.3:8100"
@@ -118,26 +118,27 @@ final class RunbookIT {
                     node.shell("lbctl history | awk 'NR == 2 { print $1 }'").strip();
             assertTrue(revision.matches("[0-9]+"), revision);
             for (String command : commands()) {
-                if (ELSEWHERE.stream().anyMatch(other -> other.matcher(command).matches())) {
+                if (SKIPPED.stream().anyMatch(other -> other.matcher(command).matches())) {
                     continue;
                 }
-                Container.Output said = node.exec("bash", "-c", HERE + "REVISION=" + revision + "; " + command);
+                Container.Output printed =
+                        node.exec("bash", "-c", IN_SCRATCH_DIRECTORY + "REVISION=" + revision + "; " + command);
                 // Prose may name a command without its required arguments.
-                if (said.status() > 1 && !said.err().matches("(?s).*([Mm]issing required|is missing).*")) {
-                    wrong.add("%s: %d %s".formatted(command, said.status(), said.err()));
-                } else if (said.status() == 1) {
-                    Figures.say(
+                if (printed.status() > 1 && !printed.err().matches("(?s).*([Mm]issing required|is missing).*")) {
+                    wrong.add("%s: %d %s".formatted(command, printed.status(), printed.err()));
+                } else if (printed.status() == 1) {
+                    Measurements.print(
                             "%s: %s%s",
                             command,
-                            said.err().strip(),
-                            said.err().isEmpty()
-                                    ? said.out().lines().findFirst().orElse("")
+                            printed.err().strip(),
+                            printed.err().isEmpty()
+                                    ? printed.out().lines().findFirst().orElse("")
                                     : "");
                 }
             }
         } finally {
-            node.shell(HERE + "lbctl apply --prune --allow-outage -f - <<'SITE'\n" + Files.readString(SITE)
-                    + "\nSITE\nrm -rf /run/runbook");
+            node.shell(IN_SCRATCH_DIRECTORY + "lbctl apply --prune --allow-outage -f - <<'SITE'\n"
+                    + Files.readString(MANIFEST) + "\nSITE\nrm -rf /run/runbook");
         }
         assertEquals(List.of(), wrong);
     }

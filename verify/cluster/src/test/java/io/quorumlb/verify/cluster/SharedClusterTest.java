@@ -10,12 +10,12 @@ import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Marks tests that share the {@link Site} with other such tests. They change only their own pools and VIPs, and leave the lab's
+ * Marks tests that share the {@link Lab} with other such tests. They change only their own pools and VIPs, and leave the lab's
  * pools, nodes and members alone.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("cluster")
-@ResourceLock(value = SiteExtension.SITE, mode = ResourceAccessMode.READ)
-@ExtendWith(SiteExtension.class)
+@ResourceLock(value = LabExtension.LAB, mode = ResourceAccessMode.READ)
+@ExtendWith(LabExtension.class)
 @interface SharedClusterTest {}

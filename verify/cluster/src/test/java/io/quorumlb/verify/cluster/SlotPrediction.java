@@ -16,13 +16,13 @@ final class SlotPrediction {
     private SlotPrediction() {}
 
     /** Returns the slot, 0..M-1, of a connection from the client's address and port to the pool's HTTP listener. */
-    static int slot(SitePool pool, String client, int sourcePort) {
-        return slot(pool, TCP, client, sourcePort, SitePool.VIP_PORT);
+    static int slot(LabPool pool, String client, int sourcePort) {
+        return slot(pool, TCP, client, sourcePort, LabPool.VIP_PORT);
     }
 
     /** Returns the slot, 0..M-1, of a packet to a port of the pool's VIP. */
-    static int slot(SitePool pool, int protocol, String client, int sourcePort, int port) {
+    static int slot(LabPool pool, int protocol, String client, int sourcePort, int port) {
         var tuple = new Tuple(IpAddress.parse(client), IpAddress.parse(pool.vip()), protocol, sourcePort, port);
-        return SlotFormula.slot(FUNCTION, HashFields.FIVE_TUPLE, tuple, pool.id(), SitePool.SLOTS);
+        return SlotFormula.slot(FUNCTION, HashFields.FIVE_TUPLE, tuple, pool.id(), LabPool.SLOTS);
     }
 }

@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 final class SteadyWrites implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofMillis(50);
     private static final Duration LIMIT = Duration.ofSeconds(10);
-    private static final String POOL = SitePool.WEB.poolName();
+    private static final String POOL = LabPool.WEB.poolName();
     private static final String LABEL = "steady-writes";
 
     private final NodeApi node;

@@ -104,7 +104,7 @@ record SwitchDump(List<Line> flows) {
     }
 
     /** Returns the member of each slot of the pool that has one. */
-    SortedMap<Integer, Integer> owners(SitePool pool) {
+    SortedMap<Integer, Integer> owners(LabPool pool) {
         SortedMap<Integer, Integer> owners = new TreeMap<>();
         for (Line flow : flows) {
             if (flow.table() == SLOTS_TABLE && flow.matched(POOL).equals(Optional.of(pool.id()))) {
@@ -115,14 +115,14 @@ record SwitchDump(List<Line> flows) {
     }
 
     /** Returns the number of slots of the pool by the name of their member. */
-    SortedMap<String, Integer> shares(SitePool pool) {
+    SortedMap<String, Integer> shares(LabPool pool) {
         SortedMap<String, Integer> shares = new TreeMap<>();
         owners(pool).values().forEach(owner -> shares.merge(pool.memberName(owner), 1, Integer::sum));
         return shares;
     }
 
     /** Returns the number of slots that changed owner although their owner was not the failed member. */
-    static int collateral(SitePool pool, SwitchDump before, SwitchDump after, String gone) {
+    static int collateral(LabPool pool, SwitchDump before, SwitchDump after, String gone) {
         SortedMap<Integer, Integer> later = after.owners(pool);
         return (int) before.owners(pool).entrySet().stream()
                 .filter(slot -> slot.getValue() != pool.memberId(gone)
@@ -131,17 +131,17 @@ record SwitchDump(List<Line> flows) {
     }
 
     /** Returns each pool's digest. */
-    Tables tables() {
-        return Tables.of(this::digest);
+    PoolDigests tables() {
+        return PoolDigests.of(this::digest);
     }
 
     /** Returns the digest of the pool's slots, computed independently from docs/internals/maglev.md. */
-    private String digest(SitePool pool) {
+    private String digest(LabPool pool) {
         SortedMap<Integer, Integer> owners = owners(pool);
         var bytes = new ByteArrayOutputStream();
         try (var out = new DataOutputStream(bytes)) {
             if (pool.version() == HashAlgoVersion.V1) {
-                for (int slot = 0; slot < SitePool.SLOTS; slot++) {
+                for (int slot = 0; slot < LabPool.SLOTS; slot++) {
                     out.writeInt(owners.getOrDefault(slot, NOBODY));
                 }
             } else {
@@ -156,7 +156,7 @@ record SwitchDump(List<Line> flows) {
     }
 
     /** Algorithm 2 identifies owners by their address:port, in sorted order. */
-    private void writeByKeys(SitePool pool, SortedMap<Integer, Integer> owners, DataOutputStream out)
+    private void writeByKeys(LabPool pool, SortedMap<Integer, Integer> owners, DataOutputStream out)
             throws IOException {
         SortedMap<Integer, String> translations = translations();
         SortedMap<String, Integer> idByKey = new TreeMap<>();
@@ -164,14 +164,14 @@ record SwitchDump(List<Line> flows) {
         List<Integer> ranked = List.copyOf(idByKey.values());
         out.writeBytes(V2_LABEL);
         out.writeShort(pool.id());
-        out.writeByte(Integer.numberOfTrailingZeros(SitePool.SLOTS));
+        out.writeByte(Integer.numberOfTrailingZeros(LabPool.SLOTS));
         out.writeInt(ranked.size());
         for (String key : idByKey.keySet()) {
             byte[] text = key.getBytes(StandardCharsets.US_ASCII);
             out.writeShort(text.length);
             out.write(text);
         }
-        for (int slot = 0; slot < (ranked.isEmpty() ? 0 : SitePool.SLOTS); slot++) {
+        for (int slot = 0; slot < (ranked.isEmpty() ? 0 : LabPool.SLOTS); slot++) {
             // -1, so 65535, for a slot without owner.
             out.writeShort(ranked.indexOf(owners.getOrDefault(slot, NOBODY)));
         }

@@ -26,55 +26,55 @@ final class SwitchIT {
     private static final Duration LEADERLESS = Duration.ofSeconds(Integer.getInteger("quorumlb.leaderless", 6));
 
     @Test
-    void aRestartedSwitchIsFilledAgainAndTheNodeSaysHowLongItTook(Site site) {
-        String node = Site.others(site.leader()).getFirst();
-        Container container = site.container(node);
-        SwitchReport before = site.api(node).report().getDatapath();
+    void aRestartedSwitchIsFilledAgainAndTheNodeSaysHowLongItTook(Lab lab) {
+        String node = Lab.others(lab.leader()).getFirst();
+        Container container = lab.container(node);
+        SwitchReport before = lab.api(node).report().getDatapath();
         assertTrue(before.getVersion().startsWith("3."), before.toString());
         assertEquals("netdev", before.getDatapathType());
-        var since = Waiting.start();
+        var since = PollTimer.start();
         container.shell("kill -9 $(cat /run/quorumlb/ovs-vswitchd.pid)");
         since.until("the restart is counted", BACK, () -> {
-            SwitchReport now = site.api(node).report().getDatapath();
-            boolean so = now.getRestarts() == before.getRestarts() + 1 && now.getLastOutageMillis() > 0;
-            return so ? Optional.empty() : Optional.of(now.toString());
+            SwitchReport now = lab.api(node).report().getDatapath();
+            boolean ok = now.getRestarts() == before.getRestarts() + 1 && now.getLastOutageMillis() > 0;
+            return ok ? Optional.empty() : Optional.of(now.toString());
         });
-        Duration proven = since.until("its tables are proven", BACK, () -> site.installed(node, Site.ALL));
-        SwitchReport after = site.api(node).report().getDatapath();
-        Figures.say(
+        Duration proven = since.until("its tables are proven", BACK, () -> lab.installed(node, Lab.ALL));
+        SwitchReport after = lab.api(node).report().getDatapath();
+        Measurements.print(
                 "killed ovs-vswitchd of %s: proven again after %s; the node says %d ms from gone to proven",
-                node, Figures.millis(proven), after.getLastOutageMillis());
+                node, Measurements.millis(proven), after.getLastOutageMillis());
         assertEquals(before.getRepairedFlows(), after.getRepairedFlows(), "a restart is no repair");
-        site.awaitConverged(Site.ALL, Site.RECOVERY);
+        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
     }
 
     @Tag("long")
     @Test
-    void aControllerThatStartsWhereNobodyLeadsChangesNothingAndStaysInTraffic(Site site) {
-        String node = Site.others(site.leader()).getFirst();
-        List<String> others = Site.others(node);
-        Container container = site.container(node);
+    void aControllerThatStartsWhereNobodyLeadsChangesNothingAndStaysInTraffic(Lab lab) {
+        String node = Lab.others(lab.leader()).getFirst();
+        List<String> others = Lab.others(node);
+        Container container = lab.container(node);
         // A handover that settles or a gateway that returns meanwhile would change flows.
-        site.settleHandovers(Site.ALL);
-        site.awaitGatewaysAtHome();
-        site.restingDump(node);
+        lab.settleHandovers(Lab.ALL);
+        lab.awaitGatewaysReturned();
+        lab.stableDump(node);
         String old = pid(container);
-        var traffic = site.trafficMeanwhile(
+        var traffic = lab.startTraffic(
                 "--rate",
                 "200",
                 "--seconds",
                 Long.toString(LEADERLESS.plusSeconds(8).toSeconds()),
                 "--timeout",
                 "10");
-        others.forEach(other -> signal(site, other, "STOP"));
-        var since = Waiting.start();
+        others.forEach(other -> signal(lab, other, "STOP"));
+        var since = PollTimer.start();
         try {
             since.until(
                     "no leader",
                     BACK,
-                    () -> site.api(node).report().getLeader().isEmpty()
+                    () -> lab.api(node).report().getLeader().isEmpty()
                             ? Optional.empty()
-                            : Optional.of("leader " + site.api(node).report().getLeader()));
+                            : Optional.of("leader " + lab.api(node).report().getLeader()));
             container.run("kill", "-9", old);
             since.until("a new controller", BACK, () -> {
                 String now = pid(container);
@@ -82,59 +82,59 @@ final class SwitchIT {
             });
             since.always("it forwards", LEADERLESS, Optional::empty);
         } finally {
-            others.forEach(other -> signal(site, other, "CONT"));
+            others.forEach(other -> signal(lab, other, "CONT"));
         }
         Duration leaderless = since.elapsed();
-        site.awaitConverged(Site.ALL, Site.RECOVERY);
+        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
         Traffic seen = traffic.join();
-        NodeReport report = site.api(node).report();
-        Figures.say(
+        NodeReport report = lab.api(node).report();
+        Measurements.print(
                 "controller of %s killed without a leader (%s): %d flow-mods, %s",
-                node, Figures.millis(leaderless), report.getDatapath().getFlowModsSent(), seen);
+                node, Measurements.millis(leaderless), report.getDatapath().getFlowModsSent(), seen);
         assertEquals(0, report.getDatapath().getFlowModsSent(), report.toString());
         assertEquals(0, seen.lost(), seen.toString());
     }
 
     @Tag("long")
     @Test
-    void whereAllControllersAreSilentEveryNodeServesAndOneThatIsBackServesFirst(Site site) {
-        String node = Site.others(site.leader()).getFirst();
-        var traffic = site.trafficMeanwhile("--rate", "200", "--seconds", "30", "--timeout", "10");
-        Site.NODES.forEach(each -> signal(site, each, "STOP"));
+    void whereAllControllersAreSilentEveryNodeServesAndOneThatIsBackServesFirst(Lab lab) {
+        String node = Lab.others(lab.leader()).getFirst();
+        var traffic = lab.startTraffic("--rate", "200", "--seconds", "30", "--timeout", "10");
+        Lab.NODES.forEach(each -> signal(lab, each, "STOP"));
         Duration back;
         try {
-            Waiting.start().until("every node has stepped back", LAPSED, () -> steppedBack(site));
-            Waiting.start()
-                    .until("the router uses them all the same", BACK, () -> hops(site, new TreeSet<>(Site.NODES)));
-            signal(site, node, "KILL");
-            back = Waiting.start()
-                    .until("only " + node + " is used", BACK, () -> hops(site, new TreeSet<>(Set.of(node))));
+            PollTimer.start().until("every node has stepped back", LAPSED, () -> steppedBack(lab));
+            PollTimer.start()
+                    .until("the router uses them all the same", BACK, () -> hops(lab, new TreeSet<>(Lab.NODES)));
+            signal(lab, node, "KILL");
+            back = PollTimer.start()
+                    .until("only " + node + " is used", BACK, () -> hops(lab, new TreeSet<>(Set.of(node))));
         } finally {
-            Site.others(node).forEach(other -> signal(site, other, "CONT"));
+            Lab.others(node).forEach(other -> signal(lab, other, "CONT"));
         }
         Traffic seen = traffic.join();
-        Figures.say(
+        Measurements.print(
                 "all controllers were frozen until every node had stepped back: %s serves first %s after its restart; %s",
-                node, Figures.millis(back), seen);
+                node, Measurements.millis(back), seen);
         assertEquals(0, seen.lost(), seen.toString());
-        site.awaitConverged(Site.ALL, Site.RECOVERY);
+        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
     }
 
-    private static Optional<String> steppedBack(Site site) {
-        return Site.NODES.stream()
-                .filter(node -> !site.container(node)
+    private static Optional<String> steppedBack(Lab lab) {
+        return Lab.NODES.stream()
+                .filter(node -> !lab.container(node)
                         .run("birdc", "-s", "/run/bird/bird.ctl", "show", "protocols", "vips")
                         .contains("down"))
                 .findFirst()
                 .map(node -> node + " announces as before");
     }
 
-    private static void signal(Site site, String node, String signal) {
-        site.container(node).shell("kill -%s $(cat /run/quorumlb/controller.pid)".formatted(signal));
+    private static void signal(Lab lab, String node, String signal) {
+        lab.container(node).shell("kill -%s $(cat /run/quorumlb/controller.pid)".formatted(signal));
     }
 
-    private static Optional<String> hops(Site site, SortedSet<String> wanted) {
-        var hops = site.router().hops();
+    private static Optional<String> hops(Lab lab, SortedSet<String> wanted) {
+        var hops = lab.router().hops();
         return hops.values().stream().allMatch(wanted::equals) ? Optional.empty() : Optional.of(hops.toString());
     }
 

@@ -35,8 +35,8 @@ final class TraceIT {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final String PLANTED = "n1";
 
-    private static TracePacketResponse trace(Site site, String asked, SitePool pool, int protocol, int from, int to) {
-        return site.api(asked)
+    private static TracePacketResponse trace(Lab lab, String asked, LabPool pool, int protocol, int from, int to) {
+        return lab.api(asked)
                 .service(ANSWER)
                 .tracePacket(TracePacketRequest.newBuilder()
                         .setPacket(TracedPacket.newBuilder()
@@ -54,18 +54,18 @@ final class TraceIT {
 
     @ParameterizedTest
     @CsvSource({"WEB, 6, 80", "WEB2, 17, 53", "WEB6, 6, 80", "WEB6, 17, 53"})
-    void allNodesSayWhoARealPacketReaches(SitePool pool, int protocol, int port, Site site) {
+    void allNodesSayWhoARealPacketReaches(LabPool pool, int protocol, int port, Lab lab) {
         String sources = FIRST_PORT + "-" + (FIRST_PORT + PACKETS - 1);
         Traffic traffic = protocol == SlotPrediction.UDP
-                ? Traffic.send(site.container("client"), pool.target(port), "--source-ports", sources, "--udp")
-                : Traffic.send(site.container("client"), pool.target(port), "--source-ports", sources);
+                ? Traffic.send(lab.container("client"), pool.target(port), "--source-ports", sources, "--udp")
+                : Traffic.send(lab.container("client"), pool.target(port), "--source-ports", sources);
         SortedMap<Integer, String> reached = traffic.memberByPort();
         assertEquals(PACKETS, reached.size(), traffic::toString);
         boolean sent = protocol == SlotPrediction.TCP && NodeApi.slotFunction() == SlotFunction.DP_HASH;
         SlotSource source = sent ? SlotSource.SLOT_SOURCE_SENT : SlotSource.SLOT_SOURCE_TRACED;
         for (int from : reached.keySet()) {
-            String asked = Site.NODES.get(from % Site.NODES.size());
-            TracePacketResponse response = trace(site, asked, pool, protocol, from, port);
+            String asked = Lab.NODES.get(from % Lab.NODES.size());
+            TracePacketResponse response = trace(lab, asked, pool, protocol, from, port);
             String member = Optional.ofNullable(reached.get(from)).orElse("");
             assertEquals(List.of(member, member, member), members(response), response::toString);
             assertEquals(List.of(), response.getDisagreementsList(), response::toString);
@@ -77,22 +77,22 @@ final class TraceIT {
                         trace.getFound().getSlot());
             }
         }
-        Figures.say(
+        Measurements.print(
                 "%d packets of protocol %d to %s: three nodes say who they reach",
                 PACKETS, protocol, pool.target(port));
     }
 
     @Test
-    void aWrongSlotOnOneNodeIsADisagreement(Site site) {
+    void aWrongSlotOnOneNodeIsADisagreement(Lab lab) {
         int from = FIRST_PORT;
-        TracePacketResponse before = trace(site, "n2", SitePool.WEB, SlotPrediction.TCP, from, SitePool.VIP_PORT);
+        TracePacketResponse before = trace(lab, "n2", LabPool.WEB, SlotPrediction.TCP, from, LabPool.VIP_PORT);
         assertEquals(List.of(), before.getDisagreementsList());
         int slot = before.getTraces(0).getFound().getSlot();
-        int other = before.getTraces(0).getFound().getMemberId() % Site.MEMBERS.size() + 1;
+        int other = before.getTraces(0).getFound().getMemberId() % Lab.MEMBERS.size() + 1;
         String wrong = "table=11,priority=100,reg0=%d,reg1=%d,actions=set_field:%d->reg2,goto_table:13"
-                .formatted(SitePool.WEB.id(), slot, other);
+                .formatted(LabPool.WEB.id(), slot, other);
         // The controller repairs the flow within milliseconds, until it throttles contested repairs.
-        site.container(PLANTED).shell("""
+        lab.container(PLANTED).shell("""
                         touch /tmp/planting
                         (for i in {1..400}; do
                             [ -e /tmp/planting ] || exit 0
@@ -101,48 +101,48 @@ final class TraceIT {
                         done) > /dev/null 2>&1 &
                         """.formatted(wrong));
         try {
-            Waiting.start().until("the disagreement is said", SOON, () -> {
+            PollTimer.start().until("the disagreement is said", SOON, () -> {
                 TracePacketResponse response =
-                        trace(site, "n2", SitePool.WEB, SlotPrediction.TCP, from, SitePool.VIP_PORT);
-                boolean so = response.getDisagreementsList().stream()
+                        trace(lab, "n2", LabPool.WEB, SlotPrediction.TCP, from, LabPool.VIP_PORT);
+                boolean ok = response.getDisagreementsList().stream()
                                 .anyMatch(sentence -> sentence.startsWith(PLANTED + ": by its switch"))
                         && response.getDisagreementsList().stream()
                                 .anyMatch(sentence -> sentence.startsWith(PLANTED + " and n2: "))
-                        && response.getTraces(0).getMember().equals(SitePool.WEB.memberName(other));
-                return so ? Optional.empty() : Optional.of(response.toString());
+                        && response.getTraces(0).getMember().equals(LabPool.WEB.memberName(other));
+                return ok ? Optional.empty() : Optional.of(response.toString());
             });
-            Waiting.start().until("lbctl says so", SOON.plusSeconds(10), () -> {
-                Container.Output output = lbctl(site, from);
-                boolean so = output.status() == 1 && output.out().contains("DISAGREE " + PLANTED + ": by its switch");
-                return so ? Optional.empty() : Optional.of(output.out() + output.err());
+            PollTimer.start().until("lbctl says so", SOON.plusSeconds(10), () -> {
+                Container.Output output = lbctl(lab, from);
+                boolean ok = output.status() == 1 && output.out().contains("DISAGREE " + PLANTED + ": by its switch");
+                return ok ? Optional.empty() : Optional.of(output.out() + output.err());
             });
         } finally {
-            site.container(PLANTED).shell("rm -f /tmp/planting");
+            lab.container(PLANTED).shell("rm -f /tmp/planting");
         }
-        Waiting.start().until("they agree again", SOON, () -> {
-            TracePacketResponse response = trace(site, "n2", SitePool.WEB, SlotPrediction.TCP, from, SitePool.VIP_PORT);
-            boolean so =
+        PollTimer.start().until("they agree again", SOON, () -> {
+            TracePacketResponse response = trace(lab, "n2", LabPool.WEB, SlotPrediction.TCP, from, LabPool.VIP_PORT);
+            boolean ok =
                     response.getDisagreementsCount() == 0 && members(response).equals(members(before));
-            return so ? Optional.empty() : Optional.of(response.toString());
+            return ok ? Optional.empty() : Optional.of(response.toString());
         });
-        assertEquals(0, lbctl(site, from).status());
+        assertEquals(0, lbctl(lab, from).status());
     }
 
-    private static Container.Output lbctl(Site site, int from) {
-        return site.container("n2")
-                .exec("lbctl", "trace", "tcp", SitePool.WEB.client() + ":" + from, SitePool.WEB.target());
+    private static Container.Output lbctl(Lab lab, int from) {
+        return lab.container("n2")
+                .exec("lbctl", "trace", "tcp", LabPool.WEB.client() + ":" + from, LabPool.WEB.target());
     }
 
     @Test
-    void aNodeThatDoesNotAnswerIsNamed(Site site) {
-        site.container("n3").pause();
+    void aNodeThatDoesNotAnswerIsNamed(Lab lab) {
+        lab.container("n3").pause();
         try {
-            Container.Output output = lbctl(site, FIRST_PORT);
+            Container.Output output = lbctl(lab, FIRST_PORT);
             assertEquals(2, output.status(), output.out() + output.err());
             assertTrue(output.out().contains("n3 did not ask its switch: "), output.out());
         } finally {
-            site.container("n3").unpause();
-            site.awaitConverged(Site.ALL, SOON);
+            lab.container("n3").unpause();
+            lab.awaitConverged(Lab.ALL, SOON);
         }
     }
 }

@@ -48,7 +48,7 @@ record Traffic(
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Opens connections to the pool's VIP with the client's {@code connect}, given its arguments; waits for their end. */
-    static Traffic send(Container client, SitePool pool, String... arguments) {
+    static Traffic send(Container client, LabPool pool, String... arguments) {
         return send(client, pool.target(), arguments);
     }
 

@@ -16,52 +16,51 @@ import org.junit.jupiter.api.Test;
 /** Tests removing, re-adding and replacing a node under traffic. */
 @ClusterTest
 @Order(5)
-final class NodeChangesIT {
+final class MembershipIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String ADDRESS = "172.30.0.13";
 
-    private static String lbctl(Site site, String... words) {
+    private static String lbctl(Lab lab, String... words) {
         String[] line = new String[words.length + 1];
         line[0] = "lbctl";
         System.arraycopy(words, 0, line, 1, words.length);
-        return site.container("n1").run(line);
+        return lab.container("n1").run(line);
     }
 
-    private static List<ClusterNode> nodes(Site site) {
-        return site.api("n1").nodes();
+    private static List<ClusterNode> nodes(Lab lab) {
+        return lab.api("n1").nodes();
     }
 
-    private static void awaitVote(Site site, String node) {
-        Waiting.start()
+    private static void awaitVote(Lab lab, String node) {
+        PollTimer.start()
                 .until(
                         node + " votes",
                         LIMIT,
-                        () -> nodes(site).stream()
+                        () -> nodes(lab).stream()
                                         .anyMatch(one -> one.getId().equals(node)
                                                 && one.getRole() == VotingRole.VOTING_ROLE_VOTER)
                                 ? Optional.empty()
-                                : Optional.of(nodes(site).toString()));
+                                : Optional.of(nodes(lab).toString()));
     }
 
     @Test
-    void aNodeIsRemovedAndAddedAgain(Site site) {
-        Waiting.start()
+    void aNodeIsRemovedAndAddedAgain(Lab lab) {
+        PollTimer.start()
                 .until(
                         "the cluster knows its nodes",
                         LIMIT,
-                        () -> nodes(site).stream()
+                        () -> nodes(lab).stream()
                                         .noneMatch(node -> node.getDisk().isEmpty())
                                 ? Optional.empty()
-                                : Optional.of(nodes(site).toString()));
-        CompletableFuture<Traffic> traffic = site.trafficMeanwhile("--seconds", "20", "--rate", "50");
-        assertTrue(lbctl(site, "node", "remove", "n3").contains("n3 no longer belongs to the cluster"));
+                                : Optional.of(nodes(lab).toString()));
+        CompletableFuture<Traffic> traffic = lab.startTraffic("--seconds", "20", "--rate", "50");
+        assertTrue(lbctl(lab, "node", "remove", "n3").contains("n3 no longer belongs to the cluster"));
         assertEquals(
-                List.of("n1", "n2"),
-                nodes(site).stream().map(ClusterNode::getId).toList());
-        awaitLog(site, "lbctl node add n3 --address " + ADDRESS);
-        lbctl(site, "node", "add", "n3", "--address", ADDRESS);
-        awaitVote(site, "n3");
-        site.awaitConverged(Site.ALL, LIMIT);
+                List.of("n1", "n2"), nodes(lab).stream().map(ClusterNode::getId).toList());
+        awaitLog(lab, "lbctl node add n3 --address " + ADDRESS);
+        lbctl(lab, "node", "add", "n3", "--address", ADDRESS);
+        awaitVote(lab, "n3");
+        lab.awaitConverged(Lab.ALL, LIMIT);
         Traffic seen = traffic.join();
         assertEquals(0, seen.lost(), seen.toString());
     }
@@ -69,32 +68,32 @@ final class NodeChangesIT {
     /** After the reset, the node is in the same state as after a disk loss. */
     @Tag("long")
     @Test
-    void aNodeWhoseLogIsDamagedComesBackByTheCommandsThatItNames(Site site) {
-        Container n3 = site.container("n3");
+    void aNodeWhoseLogIsDamagedComesBackByTheCommandsThatItNames(Lab lab) {
+        Container n3 = lab.container("n3");
         n3.shell("""
                 for log in /var/lib/quorumlb/raft/*/current/log_*; do
                   printf damaged | dd of=$log bs=1 seek=40 conv=notrunc status=none
                 done
                 kill -9 $(cat /run/quorumlb/controller.pid)""");
-        awaitLog(site, "Type 'lbnode reset' here");
-        awaitLog(site, "controller ended with status 65");
+        awaitLog(lab, "Type 'lbnode reset' here");
+        awaitLog(lab, "controller ended with status 65");
         n3.run("/opt/site/controller", "stop");
         n3.run("/opt/quorumlb/lbnode/bin/lbnode", "reset", "--node", "n3");
         n3.run("/opt/site/controller", "start");
-        awaitLog(site, "this node's Raft log is missing; run 'lbctl node replace n3'");
+        awaitLog(lab, "this node's Raft log is missing; run 'lbctl node replace n3'");
         assertTrue(n3.shell("curl -s http://127.0.0.1:7480/readyz")
                 .contains("not ready: waiting to be admitted to cluster"));
-        lbctl(site, "node", "replace", "n3");
-        awaitVote(site, "n3");
-        site.awaitConverged(Site.ALL, LIMIT);
+        lbctl(lab, "node", "replace", "n3");
+        awaitVote(lab, "n3");
+        lab.awaitConverged(Lab.ALL, LIMIT);
     }
 
-    private static void awaitLog(Site site, String words) {
-        Waiting.start()
+    private static void awaitLog(Lab lab, String words) {
+        PollTimer.start()
                 .until(
                         "n3 says what to type",
                         LIMIT,
-                        () -> site.container("n3").log().contains(words)
+                        () -> lab.container("n3").log().contains(words)
                                 ? Optional.empty()
                                 : Optional.of("nothing yet"));
     }

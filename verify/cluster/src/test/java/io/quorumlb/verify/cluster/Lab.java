@@ -24,21 +24,21 @@ import org.testcontainers.DockerClientFactory;
  * {@code QUORUMLB_KEEP_SITE=1} is set. With {@code QUORUMLB_SITE_AS_IS=1} the tests use the running lab without rebuilding its
  * images.
  */
-final class Site implements AutoCloseable {
+final class Lab implements AutoCloseable {
     static final List<String> NODES = List.of("n1", "n2", "n3");
     static final List<String> MEMBERS = List.of("be1", "be2", "be3", "be4");
 
     /** All four members with weight 1 in all pools. */
-    static final Tables ALL = new Tables("0a16713c5a9eb94d", "65f16cb21de37719", "8b5de897ec327e0a");
+    static final PoolDigests ALL = new PoolDigests("0a16713c5a9eb94d", "65f16cb21de37719", "8b5de897ec327e0a");
 
     /** Member be1 is out of all pools. */
-    static final Tables WITHOUT_BE1 = new Tables("6c5bb0a164d76e61", "79a09eab725fffd2", "ffb66a8b2929c87f");
+    static final PoolDigests WITHOUT_BE1 = new PoolDigests("6c5bb0a164d76e61", "79a09eab725fffd2", "ffb66a8b2929c87f");
 
     /** Member be1 is out of pool web only. */
-    static final Tables WEB_WITHOUT_BE1 = ALL.withWeb(WITHOUT_BE1.web());
+    static final PoolDigests WEB_WITHOUT_BE1 = ALL.withWeb(WITHOUT_BE1.web());
 
     /** Member be2 is out of pool web only. */
-    static final Tables WEB_WITHOUT_BE2 = ALL.withWeb("482eb2d115fcc6b5");
+    static final PoolDigests WEB_WITHOUT_BE2 = ALL.withWeb("482eb2d115fcc6b5");
 
     /** The time allowed for the lab to recover after any test. */
     static final Duration RECOVERY = Duration.ofSeconds(80);
@@ -51,7 +51,7 @@ final class Site implements AutoCloseable {
     private final SortedMap<String, PoolGuards> guards = new TreeMap<>();
     private final boolean existed;
 
-    private Site() {
+    private Lab() {
         existed = !docker.listContainersCmd()
                 .withNameFilter(List.of("^/quorumlb-n1$"))
                 .exec()
@@ -60,42 +60,43 @@ final class Site implements AutoCloseable {
     }
 
     /** Starts the lab and waits until it has converged. */
-    static Site up() {
+    static Lab up() {
         LabScript.run("cluster-compose/engine", "start");
-        var site = new Site();
-        if (site.existed) {
-            site.heal();
+        var lab = new Lab();
+        if (lab.existed) {
+            lab.heal();
         }
         if (System.getenv("QUORUMLB_SITE_AS_IS") == null) {
             LabScript.run("cluster-compose/up");
         }
-        site.restoreMembers();
-        site.awaitConverged(ALL, RECOVERY);
-        site.forgiveFlapping();
-        return site;
+        lab.restoreMembers();
+        lab.awaitConverged(ALL, RECOVERY);
+        lab.disableFlapGuard();
+        return lab;
     }
 
     /** Attaches to a running lab, which is left running. */
-    static Site running() {
-        var site = new Site();
-        if (!site.existed) {
+    static Lab running() {
+        var lab = new Lab();
+        if (!lab.existed) {
             throw new IllegalStateException("the site is not up; start it: make up");
         }
-        site.forgiveFlapping();
-        return site;
+        lab.disableFlapGuard();
+        return lab;
     }
 
     /** Disables the flapping guard. It is restored on close if the lab stays up. */
-    private void forgiveFlapping() {
+    private void disableFlapGuard() {
         NodeApi node = api(leader());
-        for (SitePool pool : SitePool.values()) {
-            guards.put(pool.poolName(), node.guard(pool.poolName(), PoolGuards.getDefaultInstance()));
-            node.guard(pool.poolName(), PoolGuards.newBuilder().setFlapLimit(0).build());
+        for (LabPool pool : LabPool.values()) {
+            guards.put(pool.poolName(), node.setGuards(pool.poolName(), PoolGuards.getDefaultInstance()));
+            node.setGuards(
+                    pool.poolName(), PoolGuards.newBuilder().setFlapLimit(0).build());
         }
     }
 
-    private void guardAsBefore() {
-        guards.forEach((pool, before) -> api(leader()).guard(pool, before));
+    private void restoreGuards() {
+        guards.forEach((pool, before) -> api(leader()).setGuards(pool, before));
     }
 
     NodeApi api(String node) {
@@ -112,16 +113,16 @@ final class Site implements AutoCloseable {
 
     /** Opens connections to the VIP of pool web, given the arguments of the client's {@code connect}. */
     Traffic traffic(String... arguments) {
-        return traffic(SitePool.WEB, arguments);
+        return traffic(LabPool.WEB, arguments);
     }
 
     /** Opens connections to the VIP of a pool. */
-    Traffic traffic(SitePool pool, String... arguments) {
+    Traffic traffic(LabPool pool, String... arguments) {
         return Traffic.send(container("client"), pool, arguments);
     }
 
     /** Starts connections to the VIP of pool web and returns at once. */
-    CompletableFuture<Traffic> trafficMeanwhile(String... arguments) {
+    CompletableFuture<Traffic> startTraffic(String... arguments) {
         CompletableFuture<Traffic> traffic = new CompletableFuture<>();
         Thread.ofVirtual().name("traffic").start(() -> {
             try {
@@ -138,13 +139,13 @@ final class Site implements AutoCloseable {
     }
 
     /** Returns a node's flows once they have been unchanged for a second. */
-    SwitchDump restingDump(String node) {
+    SwitchDump stableDump(String node) {
         var last = new AtomicReference<>(dump(node));
-        var same = new AtomicReference<>(Waiting.start());
-        Waiting.start().until("the flows of " + node + " rest", RECOVERY, () -> {
+        var same = new AtomicReference<>(PollTimer.start());
+        PollTimer.start().until("the flows of " + node + " rest", RECOVERY, () -> {
             SwitchDump now = dump(node);
             if (!now.rows().equals(last.getAndSet(now).rows())) {
-                same.set(Waiting.start());
+                same.set(PollTimer.start());
             }
             return same.get().elapsed().toMillis() > 1000 ? Optional.empty() : Optional.of("they have just changed");
         });
@@ -157,12 +158,12 @@ final class Site implements AutoCloseable {
      *
      * @param tables the tables that the nodes have installed
      */
-    void settleHandovers(Tables tables) {
+    void settleHandovers(PoolDigests tables) {
         Container node = container(others(leader()).getLast());
         String controller = node.controller();
         node.run("kill", "-STOP", controller);
         try {
-            Waiting.start().always("silence of a node", SILENCE, Optional::empty);
+            PollTimer.start().always("silence of a node", SILENCE, Optional::empty);
         } finally {
             node.run("kill", "-CONT", controller);
         }
@@ -177,7 +178,7 @@ final class Site implements AutoCloseable {
     /** Returns the node that leads, as soon as all nodes agree on one. */
     String leader() {
         SortedSet<String> leaders = new TreeSet<>();
-        Waiting.start().until("all nodes know the same leader", RECOVERY, () -> {
+        PollTimer.start().until("all nodes know the same leader", RECOVERY, () -> {
             leaders.clear();
             apis.values().forEach(api -> leaders.add(api.leader()));
             boolean agreed = leaders.size() == 1 && !leaders.first().isEmpty();
@@ -187,18 +188,18 @@ final class Site implements AutoCloseable {
     }
 
     /** Returns a mismatch unless the node reports these tables as both installed and committed. */
-    Optional<String> installed(String node, Tables tables) {
+    Optional<String> installed(String node, PoolDigests tables) {
         NodeReport report = api(node).report();
-        boolean so = Tables.installed(report).equals(tables)
+        boolean ok = PoolDigests.installed(report).equals(tables)
                 && report.getPoolsList().stream()
-                        .filter(pool -> SitePool.isId(pool.getPoolId()))
+                        .filter(pool -> LabPool.isId(pool.getPoolId()))
                         .allMatch(pool -> pool.getExpectedDigest().equals(pool.getInstalledDigest())
                                 && pool.getState() == InstallState.INSTALL_STATE_CONVERGED);
-        return so ? Optional.empty() : Optional.of(node + " says " + report.getPoolsList());
+        return ok ? Optional.empty() : Optional.of(node + " says " + report.getPoolsList());
     }
 
     /** Waits until each node reports the tables as installed, then checks them against its switch. */
-    Duration awaitInstalled(Waiting since, List<String> nodes, Tables tables, Duration deadline) {
+    Duration awaitInstalled(PollTimer since, List<String> nodes, PoolDigests tables, Duration deadline) {
         Duration took = since.until(
                 "tables " + tables + " on " + nodes,
                 deadline,
@@ -207,7 +208,7 @@ final class Site implements AutoCloseable {
                         .flatMap(Optional::stream)
                         .findFirst());
         for (String node : nodes) {
-            Tables found = dump(node).tables();
+            PoolDigests found = dump(node).tables();
             if (!found.equals(tables)) {
                 throw new AssertionError("%s says %s is installed, its switch holds %s".formatted(node, tables, found));
             }
@@ -216,8 +217,8 @@ final class Site implements AutoCloseable {
     }
 
     /** Waits until every gateway address is back on its preferred owner. */
-    void awaitGatewaysAtHome() {
-        Waiting.start()
+    void awaitGatewaysReturned() {
+        PollTimer.start()
                 .until(
                         "all gateways at home",
                         RECOVERY,
@@ -225,8 +226,8 @@ final class Site implements AutoCloseable {
     }
 
     /** Waits until every node sees the whole cluster converged on the tables, all announce and the router has all routes. */
-    Duration awaitConverged(Tables tables, Duration deadline) {
-        var since = Waiting.start();
+    Duration awaitConverged(PoolDigests tables, Duration deadline) {
+        var since = PollTimer.start();
         since.until(
                 "cluster converged on " + tables,
                 deadline,
@@ -242,18 +243,18 @@ final class Site implements AutoCloseable {
         return awaitInstalled(since, NODES, tables, deadline);
     }
 
-    private static Optional<String> unconverged(GetClusterStatusResponse status, Tables tables) {
-        boolean so = status.getConverged()
-                && Tables.of(pool -> expected(status, pool)).equals(tables)
+    private static Optional<String> unconverged(GetClusterStatusResponse status, PoolDigests tables) {
+        boolean ok = status.getConverged()
+                && PoolDigests.of(pool -> expected(status, pool)).equals(tables)
                 && status.getNodesList().stream()
                         .allMatch(node -> node.getReport().getAnnounced());
-        return so
+        return ok
                 ? Optional.empty()
                 : Optional.of("%s says %s, pools %s"
                         .formatted(status.getAnsweredBy(), status.getVerdict(), status.getPoolsList()));
     }
 
-    private static String expected(GetClusterStatusResponse status, SitePool pool) {
+    private static String expected(GetClusterStatusResponse status, LabPool pool) {
         return status.getPoolsList().stream()
                 .filter(one -> one.getName().equals(pool.poolName()) && one.getId() == pool.id())
                 .map(PoolStatus::getExpectedDigest)
@@ -279,7 +280,7 @@ final class Site implements AutoCloseable {
 
     /** Enables every member and restores its weight. */
     void restoreMembers() {
-        Waiting.start().until("all members are as they were", RECOVERY, () -> {
+        PollTimer.start().until("all members are as they were", RECOVERY, () -> {
             NodeApi node = api(leader());
             node.members().forEach(status -> node.restore(status.getMember()));
             return Optional.empty();
@@ -287,11 +288,11 @@ final class Site implements AutoCloseable {
     }
 
     /** Recreates the lab without its data, with an additional compose file. */
-    void remake(String override) {
+    void recreate(String override) {
         LabScript.run("cluster-compose/compose", "down", "--volumes");
         String overrides = System.getenv().getOrDefault("QUORUMLB_OVERRIDES", "") + " " + override;
         LabScript.run(Map.of("QUORUMLB_OVERRIDES", overrides), "cluster-compose/up");
-        forgiveFlapping();
+        disableFlapGuard();
     }
 
     /**
@@ -307,7 +308,7 @@ final class Site implements AutoCloseable {
     public void close() {
         boolean stays = existed || System.getenv("QUORUMLB_KEEP_SITE") != null;
         if (stays) {
-            guardAsBefore();
+            restoreGuards();
         }
         apis.values().forEach(NodeApi::close);
         if (!stays) {

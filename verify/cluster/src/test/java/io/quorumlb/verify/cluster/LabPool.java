@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** The lab's pools. Each has the same four members with weight 1, and its own port and VIP. */
-enum SitePool {
+enum LabPool {
     /** Uses algorithm 1. */
     WEB(1, "web", HashAlgoVersion.V1, "10.99.0.10", 8080, 1),
     /** Uses algorithm 2. */
@@ -32,7 +32,7 @@ enum SitePool {
     private final int memberPort;
     private final int firstMember;
 
-    SitePool(int id, String poolName, HashAlgoVersion version, String vip, int memberPort, int firstMember) {
+    LabPool(int id, String poolName, HashAlgoVersion version, String vip, int memberPort, int firstMember) {
         this.id = id;
         this.poolName = poolName;
         this.version = version;
@@ -84,24 +84,24 @@ enum SitePool {
     /** Returns the address of a member. */
     IpAddress address(String member) {
         List<String> addresses = family() == IpFamily.IPV6 ? ADDRESSES6 : ADDRESSES;
-        return IpAddress.parse(addresses.get(Site.MEMBERS.indexOf(member)));
+        return IpAddress.parse(addresses.get(Lab.MEMBERS.indexOf(member)));
     }
 
     /** Returns the id that the cluster gave the member: ids go up over all pools in the order of creation. */
     int memberId(String member) {
-        return firstMember + Site.MEMBERS.indexOf(member);
+        return firstMember + Lab.MEMBERS.indexOf(member);
     }
 
     /** Returns the name of the member with the ID, or a placeholder if there is none. */
     String memberName(int memberId) {
         int index = memberId - firstMember;
-        return index >= 0 && index < Site.MEMBERS.size() ? Site.MEMBERS.get(index) : "no member " + memberId;
+        return index >= 0 && index < Lab.MEMBERS.size() ? Lab.MEMBERS.get(index) : "no member " + memberId;
     }
 
     /** Builds the table in which all members except the given ones are eligible. */
     SlotTable tableWithout(List<String> gone) {
         List<TableMember> members = new ArrayList<>();
-        for (String member : Site.MEMBERS) {
+        for (String member : Lab.MEMBERS) {
             MemberKey key = new MemberKey(address(member), memberPort);
             members.add(new TableMember(memberId(member), key, 1, gone.contains(member) ? 0 : 1));
         }

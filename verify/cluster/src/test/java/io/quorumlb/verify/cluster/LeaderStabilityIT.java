@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Order(10)
-final class SteadyLeaderIT {
+final class LeaderStabilityIT {
     private static final Duration BUSY = Duration.ofSeconds(Long.getLong("quorumlb.busy", 600));
     private static final int BUSY_PROGRAMS = 2;
     private static final int MANY_POOLS = 500;
@@ -35,15 +35,15 @@ final class SteadyLeaderIT {
 
     /** A leader and its term. */
     private record Lead(String leader, long term) {
-        static Lead of(Site site) {
-            String leader = site.leader();
-            return new Lead(leader, site.api(leader).report().getTerm());
+        static Lead of(Lab lab) {
+            String leader = lab.leader();
+            return new Lead(leader, lab.api(leader).report().getTerm());
         }
     }
 
     @Test
-    void theLeaderStaysBesideBusyPrograms(Site site) throws IOException {
-        Lead before = Lead.of(site);
+    void theLeaderStaysBesideBusyPrograms(Lab lab) throws IOException {
+        Lead before = Lead.of(lab);
         List<Process> programs = new ArrayList<>();
         try {
             for (int i = 0; i < BUSY_PROGRAMS; i++) {
@@ -54,23 +54,23 @@ final class SteadyLeaderIT {
         } finally {
             programs.forEach(Process::destroyForcibly);
         }
-        Lead after = Lead.of(site);
-        Figures.say(
+        Lead after = Lead.of(lab);
+        Measurements.print(
                 "%d s beside %d busy programs: %s before, %s after", BUSY.toSeconds(), BUSY_PROGRAMS, before, after);
         assertEquals(before, after);
     }
 
     @Test
-    void theLeaderStaysWithTenThousandMembers(Site site) {
-        Lead before = Lead.of(site);
+    void theLeaderStaysWithTenThousandMembers(Lab lab) {
+        Lead before = Lead.of(lab);
         // Keeps the other parts of the benchmark small.
         CompletableFuture<Void> members = CompletableFuture.runAsync(() -> LabScript.run(
                 "verify/benchmarks/bench-api", "--seconds", "20", "--pools", "2", "--members", "2", "--flips", "2"));
         SortedMap<String, Double> pools = new TreeMap<>();
         SortedMap<String, Double> stops = new TreeMap<>();
         while (!members.isDone()) {
-            for (String node : Site.NODES) {
-                String page = site.container(node).run("curl", "-s", "http://127.0.0.1:7480/metrics");
+            for (String node : Lab.NODES) {
+                String page = lab.container(node).run("curl", "-s", "http://127.0.0.1:7480/metrics");
                 pools.merge(
                         node, (double) values(page, "quorumlb_pool_converged").size(), Math::max);
                 stops.merge(
@@ -83,8 +83,8 @@ final class SteadyLeaderIT {
             }
             LockSupport.parkNanos(LOOK.toNanos());
         }
-        Lead after = Lead.of(site);
-        Figures.say(
+        Lead after = Lead.of(lab);
+        Measurements.print(
                 "%s pools of 20 members: %s before, %s after; longest stops for the heap, in seconds: %s%s",
                 pools, before, after, stops, members.isCompletedExceptionally() ? "; bench-api missed a target" : "");
         assertTrue(pools.values().stream().allMatch(seen -> seen >= MANY_POOLS), "every node had all pools: " + pools);

@@ -13,20 +13,20 @@ import java.util.TreeSet;
  *
  * <p>Only the connections of a failed member break. Connections in other moved slots stay on their member.
  */
-final class Prediction {
+final class ConnectionPrediction {
     /** The number of connections, each from its own source port. */
     static final int CONNECTIONS = 1000;
 
     private static final String CLIENT = "10.40.0.10";
 
-    private final SitePool pool;
+    private final LabPool pool;
     private final int firstPort;
     private final SortedMap<Integer, String> before = new TreeMap<>();
     private final SortedMap<Integer, String> kept = new TreeMap<>();
     private final SortedSet<Integer> lost = new TreeSet<>();
     private final SortedSet<Integer> handedOver = new TreeSet<>();
 
-    private Prediction(SitePool pool, int firstPort, SlotTable from, SlotTable to, String member) {
+    private ConnectionPrediction(LabPool pool, int firstPort, SlotTable from, SlotTable to, String member) {
         this.pool = pool;
         this.firstPort = firstPort;
         for (int port = firstPort; port < firstPort + CONNECTIONS; port++) {
@@ -46,14 +46,14 @@ final class Prediction {
     }
 
     /** Predicts connections that are open while the member fails. */
-    static Prediction ofLoss(SitePool pool, int firstPort, String member) {
-        return new Prediction(
+    static ConnectionPrediction ofLoss(LabPool pool, int firstPort, String member) {
+        return new ConnectionPrediction(
                 pool, firstPort, pool.tableWithout(List.of()), pool.tableWithout(List.of(member)), member);
     }
 
     /** Predicts for connections that were opened without the member and are open while it comes back. */
-    static Prediction ofReturn(SitePool pool, int firstPort, String member) {
-        return new Prediction(
+    static ConnectionPrediction ofReturn(LabPool pool, int firstPort, String member) {
+        return new ConnectionPrediction(
                 pool, firstPort, pool.tableWithout(List.of(member)), pool.tableWithout(List.of()), member);
     }
 

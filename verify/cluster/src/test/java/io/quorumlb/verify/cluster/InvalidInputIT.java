@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ClusterTest
 @Tag("long")
 @Order(7)
-final class RefusalIT {
+final class InvalidInputIT {
     private static final String NODE = "n2";
     private static final int PEER_PORT = 7402;
     private static final int JSON_PORT = 7403;
@@ -52,8 +52,8 @@ final class RefusalIT {
                 "s/raft: 7401/raft: 99999/ | ports.raft",
                 "s/^node: n2/node: [/      | node",
             })
-    void aWrongConfigurationIsNamedAndExits64(String edit, String field, Site site) {
-        Container node = site.container(NODE);
+    void aWrongConfigurationIsNamedAndExits64(String edit, String field, Lab lab) {
+        Container node = lab.container(NODE);
         node.shell("sed -e '%s' /etc/quorumlb/node.yaml > /run/wrong.yaml".formatted(edit));
         assertTrue(
                 node.exec("cmp", "-s", "/etc/quorumlb/node.yaml", "/run/wrong.yaml")
@@ -68,19 +68,19 @@ final class RefusalIT {
     }
 
     @Test
-    void theRightConfigurationPasses(Site site) {
+    void theRightConfigurationPasses(Lab lab) {
         Container.Output output =
-                site.container(NODE).exec("/opt/quorumlb/lbnode/bin/lbnode", "--check", "/etc/quorumlb/node.yaml");
+                lab.container(NODE).exec("/opt/quorumlb/lbnode/bin/lbnode", "--check", "/etc/quorumlb/node.yaml");
         assertEquals(0, output.status(), output.toString());
     }
 
     @ParameterizedTest
     @CsvSource({"other-site, n1", "quorumlb-site, n9", "quorumlb-site, n2", "'', n1", "quorumlb-site, ''"})
-    void aStrangerOnThePeerPortIsRefusedAndCounted(String cluster, String caller, Site site) throws Exception {
-        GetClusterStatusResponse before = site.api(NODE).status();
-        double counted = refused(site);
+    void aStrangerOnThePeerPortIsRefusedAndCounted(String cluster, String caller, Lab lab) throws Exception {
+        GetClusterStatusResponse before = lab.api(NODE).status();
+        double counted = refused(lab);
         ManagedChannel channel = Grpc.newChannelBuilderForAddress(
-                        site.api(NODE).address(), PEER_PORT, SiteAccess.node("n1"))
+                        lab.api(NODE).address(), PEER_PORT, LabCredentials.node("n1"))
                 .build();
         try {
             Caller stranger =
@@ -100,11 +100,11 @@ final class RefusalIT {
             channel.shutdownNow();
         }
         // Metrics are rendered once a second.
-        Waiting.start().until("two refusals more than " + counted, Duration.ofSeconds(5), () -> {
-            double now = refused(site);
+        PollTimer.start().until("two refusals more than " + counted, Duration.ofSeconds(5), () -> {
+            double now = refused(lab);
             return now == counted + 2 ? Optional.empty() : Optional.of(Double.toString(now));
         });
-        assertUnchanged(site, before);
+        assertUnchanged(lab, before);
     }
 
     private static Status gossip(ManagedChannel channel, Caller stranger) throws Exception {
@@ -130,20 +130,20 @@ final class RefusalIT {
     }
 
     /** Sums the counters of refused peer calls of all reasons. */
-    private static double refused(Site site) {
-        return metrics(site)
+    private static double refused(Lab lab) {
+        return metrics(lab)
                 .lines()
                 .filter(line -> line.startsWith("quorumlb_peers_refused_total"))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
                 .sum();
     }
 
-    private static String metrics(Site site) {
+    private static String metrics(Lab lab) {
         try (HttpClient client =
-                HttpClient.newBuilder().sslContext(SiteAccess.context()).build()) {
+                HttpClient.newBuilder().sslContext(LabCredentials.context()).build()) {
             HttpRequest request = HttpRequest.newBuilder(URI.create(
-                            "https://%s:%d/metrics".formatted(site.api(NODE).address(), JSON_PORT)))
-                    .header("Authorization", "Bearer " + SiteAccess.viewerToken())
+                            "https://%s:%d/metrics".formatted(lab.api(NODE).address(), JSON_PORT)))
+                    .header("Authorization", "Bearer " + LabCredentials.viewerToken())
                     .timeout(Duration.ofSeconds(5))
                     .build();
             HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
@@ -156,18 +156,18 @@ final class RefusalIT {
 
     @ParameterizedTest
     @ValueSource(ints = {7400, 7401, 7402, 7403, 7480})
-    void garbageOnAPortChangesNothing(int port, Site site) {
-        GetClusterStatusResponse before = site.api(NODE).status();
+    void garbageOnAPortChangesNothing(int port, Lab lab) {
+        GetClusterStatusResponse before = lab.api(NODE).status();
         var random = new Random(port);
         for (int connection = 0; connection < 20; connection++) {
             byte[] garbage = new byte[1 + random.nextInt(20_000)];
             random.nextBytes(garbage);
-            send(site.api(NODE).address(), port, garbage);
+            send(lab.api(NODE).address(), port, garbage);
         }
         // A 2 GB length prefix without a body, and a client that sends nothing.
-        send(site.api(NODE).address(), port, new byte[] {0x7f, -1, -1, -1, 0, 0});
-        send(site.api(NODE).address(), port, new byte[0]);
-        assertUnchanged(site, before);
+        send(lab.api(NODE).address(), port, new byte[] {0x7f, -1, -1, -1, 0, 0});
+        send(lab.api(NODE).address(), port, new byte[0]);
+        assertUnchanged(lab, before);
     }
 
     private static void send(String address, int port, byte[] bytes) {
@@ -182,27 +182,27 @@ final class RefusalIT {
     }
 
     @Test
-    void anUnknownMemberIsNamed(Site site) {
-        GetClusterStatusResponse before = site.api(NODE).status();
-        for (String node : Site.NODES) {
+    void anUnknownMemberIsNamed(Lab lab) {
+        GetClusterStatusResponse before = lab.api(NODE).status();
+        for (String node : Lab.NODES) {
             Status status = assertThrows(
-                            StatusRuntimeException.class, () -> site.api(node).drain("be9"))
+                            StatusRuntimeException.class, () -> lab.api(node).drain("be9"))
                     .getStatus();
             assertEquals(Status.Code.NOT_FOUND, status.getCode(), status.toString());
             assertTrue(String.valueOf(status.getDescription()).contains("be9"), status.toString());
         }
         Status weight = assertThrows(
-                        StatusRuntimeException.class, () -> site.api(NODE).weigh("be1", 1001))
+                        StatusRuntimeException.class, () -> lab.api(NODE).setWeight("be1", 1001))
                 .getStatus();
         assertEquals(Status.Code.INVALID_ARGUMENT, weight.getCode(), weight.toString());
         assertTrue(String.valueOf(weight.getDescription()).contains("1001"), weight.toString());
-        assertUnchanged(site, before);
+        assertUnchanged(lab, before);
     }
 
     /** The same process, leader and term; the same configuration, generations and installed digests; still converged. */
-    private static void assertUnchanged(Site site, GetClusterStatusResponse before) {
-        Waiting.start().until("nothing has changed", Duration.ofSeconds(3), () -> {
-            GetClusterStatusResponse now = site.api(NODE).status();
+    private static void assertUnchanged(Lab lab, GetClusterStatusResponse before) {
+        PollTimer.start().until("nothing has changed", Duration.ofSeconds(3), () -> {
+            GetClusterStatusResponse now = lab.api(NODE).status();
             boolean same = now.getConverged()
                     && now.getRevision() == before.getRevision()
                     && now.getPoolsList().equals(before.getPoolsList())
@@ -212,6 +212,6 @@ final class RefusalIT {
                             == NodeApi.reportOf(before, NODE).getDatapath().getFlowModsSent();
             return same ? Optional.empty() : Optional.of(now.getVerdict() + " was " + before.getVerdict());
         });
-        Site.NODES.forEach(node -> assertEquals(Site.ALL, site.dump(node).tables(), node));
+        Lab.NODES.forEach(node -> assertEquals(Lab.ALL, lab.dump(node).tables(), node));
     }
 }

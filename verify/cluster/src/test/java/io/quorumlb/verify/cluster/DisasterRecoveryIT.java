@@ -17,57 +17,58 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Order(10)
-final class RecoveredClusterIT {
+final class DisasterRecoveryIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int STOP_SECONDS = 20;
 
     @Test
-    void theLastNodeGoesOnAndThoseOfBeforeComeBackAnew(Site site) {
-        Container last = site.container("n1");
-        List<String> lost = Site.others("n1");
-        lost.forEach(node -> site.container(node).stop(STOP_SECONDS));
+    void theLastNodeGoesOnAndThoseOfBeforeComeBackAnew(Lab lab) {
+        Container last = lab.container("n1");
+        List<String> lost = Lab.others("n1");
+        lost.forEach(node -> lab.container(node).stop(STOP_SECONDS));
         awaitWords(last, "node n1 has the most", "lbctl", "cluster", "recover");
         last.run("rm", "-f", "/tmp/before-recovery.backup");
         last.run("lbctl", "backup", "/tmp/before-recovery.backup");
-        var alone = Waiting.start();
+        var alone = PollTimer.start();
         last.run("/opt/site/controller", "stop");
-        String said = last.run("lbnode", "recover", "--cluster", "quorumlb-site", "--lost", String.join(",", lost));
-        assertTrue(said.contains("Node n1 will start as a single-node cluster"), said);
+        String printed = last.run("lbnode", "recover", "--cluster", "quorumlb-site", "--lost", String.join(",", lost));
+        assertTrue(printed.contains("Node n1 will start as a single-node cluster"), printed);
         last.run("/opt/site/controller", "start");
         awaitWords(last, "CONVERGED 1/1", "lbctl", "cluster", "status");
         alone.until("every client is served", LIMIT, () -> {
-            Traffic seen = site.traffic("--count", "200", "--rate", "100");
+            Traffic seen = lab.traffic("--count", "200", "--rate", "100");
             return seen.lost() == 0 ? Optional.empty() : Optional.of(seen.toString());
         });
-        Figures.say(
-                "n1 serves every client alone %s after its controller was stopped", Figures.millis(alone.elapsed()));
+        Measurements.print(
+                "n1 serves every client alone %s after its controller was stopped",
+                Measurements.millis(alone.elapsed()));
 
         for (String node : lost) {
-            Container back = site.container(node);
+            Container back = lab.container(node);
             back.start();
             // Its Raft log now belongs to another cluster identity.
             awaitWords(last, "node '%s' has another log".formatted(node), "lbctl", "doctor");
-            last.run("lbctl", "node", "add", node, "--address", site.api(node).address());
+            last.run("lbctl", "node", "add", node, "--address", lab.api(node).address());
             back.run("/opt/site/controller", "stop");
             String reset = back.run("lbnode", "reset", "--node", node);
             assertTrue(reset.contains("will start empty"), reset);
             back.run("/opt/site/controller", "start");
-            var since = Waiting.start();
-            since.until(node + " votes", LIMIT, () -> votes(site, node));
-            Figures.say("%s of before votes %s after its reset", node, Figures.millis(since.elapsed()));
+            var since = PollTimer.start();
+            since.until(node + " votes", LIMIT, () -> votes(lab, node));
+            Measurements.print("%s of before votes %s after its reset", node, Measurements.millis(since.elapsed()));
         }
-        site.awaitConverged(Site.ALL, LIMIT);
+        lab.awaitConverged(Lab.ALL, LIMIT);
     }
 
     private static void awaitWords(Container at, String words, String... command) {
-        Waiting.start().until("%s: %s".formatted(String.join(" ", command), words), LIMIT, () -> {
-            Container.Output said = at.exec(command);
-            return said.out().contains(words) ? Optional.empty() : Optional.of(said.toString());
+        PollTimer.start().until("%s: %s".formatted(String.join(" ", command), words), LIMIT, () -> {
+            Container.Output printed = at.exec(command);
+            return printed.out().contains(words) ? Optional.empty() : Optional.of(printed.toString());
         });
     }
 
-    private static Optional<String> votes(Site site, String node) {
-        var nodes = site.api("n1").nodes();
+    private static Optional<String> votes(Lab lab, String node) {
+        var nodes = lab.api("n1").nodes();
         return nodes.stream().anyMatch(one -> one.getId().equals(node) && one.getRole() == VotingRole.VOTING_ROLE_VOTER)
                 ? Optional.empty()
                 : Optional.of(nodes.toString());

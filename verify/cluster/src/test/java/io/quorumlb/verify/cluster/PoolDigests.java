@@ -11,19 +11,19 @@ import java.util.function.Function;
  * @param web2 of pool web2
  * @param web6 of pool web6
  */
-record Tables(String web, String web2, String web6) {
+record PoolDigests(String web, String web2, String web6) {
     private static final int DIGITS = 16;
 
     /** Collects and shortens each pool's digest. */
-    static Tables of(Function<SitePool, String> digest) {
-        return new Tables(
-                shortened(digest.apply(SitePool.WEB)),
-                shortened(digest.apply(SitePool.WEB2)),
-                shortened(digest.apply(SitePool.WEB6)));
+    static PoolDigests of(Function<LabPool, String> digest) {
+        return new PoolDigests(
+                shortened(digest.apply(LabPool.WEB)),
+                shortened(digest.apply(LabPool.WEB2)),
+                shortened(digest.apply(LabPool.WEB6)));
     }
 
     /** Returns the installed digests from a node's report. */
-    static Tables installed(NodeReport report) {
+    static PoolDigests installed(NodeReport report) {
         return of(pool -> report.getPoolsList().stream()
                 .filter(one -> one.getPoolId() == pool.id())
                 .map(PoolReport::getInstalledDigest)
@@ -32,7 +32,7 @@ record Tables(String web, String web2, String web6) {
     }
 
     /** Returns the digest of one pool's table. */
-    String of(SitePool pool) {
+    String of(LabPool pool) {
         return switch (pool) {
             case WEB -> web;
             case WEB2 -> web2;
@@ -41,8 +41,8 @@ record Tables(String web, String web2, String web6) {
     }
 
     /** Returns these tables with another one for pool web. */
-    Tables withWeb(String digest) {
-        return new Tables(digest, web2, web6);
+    PoolDigests withWeb(String digest) {
+        return new PoolDigests(digest, web2, web6);
     }
 
     private static String shortened(String digest) {

@@ -6,17 +6,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** Polls a condition until a deadline, and measures the elapsed time. */
-final class Waiting {
+final class PollTimer {
     private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
     private static final long PAUSE_NANOS_MAX = Duration.ofMillis(250).toNanos();
 
     private final long start = System.nanoTime();
 
-    private Waiting() {}
+    private PollTimer() {}
 
     /** Starts the clock. */
-    static Waiting start() {
-        return new Waiting();
+    static PollTimer start() {
+        return new PollTimer();
     }
 
     /** Returns the time since the start. */
@@ -28,25 +28,26 @@ final class Waiting {
      * Polls until the condition holds. The interval grows, because many checks start a process in a container. The result is accurate
      * to 2%.
      *
-     * @param what the condition, for the failure message
+     * @param condition the condition, for the failure message
      * @param deadline the limit, measured from the start
-     * @param complaint returns the mismatch, or empty once the condition holds; an exception counts as a mismatch
+     * @param mismatch returns the mismatch, or empty once the condition holds; an exception counts as a mismatch
      * @return the time from the start until the first successful check
      * @throws AssertionError at the deadline, with the last mismatch
      */
-    Duration until(String what, Duration deadline, Supplier<Optional<String>> complaint) {
+    Duration until(String condition, Duration deadline, Supplier<Optional<String>> mismatch) {
         while (true) {
-            Optional<String> last = ask(complaint);
+            Optional<String> last = ask(mismatch);
             Duration took = elapsed();
             if (last.isEmpty()) {
                 if (took.compareTo(deadline) > 0) {
                     throw new AssertionError(
-                            "%s: took %d ms, limit %d ms".formatted(what, took.toMillis(), deadline.toMillis()));
+                            "%s: took %d ms, limit %d ms".formatted(condition, took.toMillis(), deadline.toMillis()));
                 }
                 return took;
             }
             if (took.compareTo(deadline) > 0) {
-                throw new AssertionError("%s: not so after %d ms: %s".formatted(what, took.toMillis(), last.get()));
+                throw new AssertionError(
+                        "%s: not so after %d ms: %s".formatted(condition, took.toMillis(), last.get()));
             }
             long pause = Math.min(took.toNanos() / 50, deadline.minus(took).toNanos());
             LockSupport.parkNanos(Math.clamp(pause, PAUSE_NANOS, PAUSE_NANOS_MAX));
@@ -54,20 +55,20 @@ final class Waiting {
     }
 
     /** Asserts the condition repeatedly until the given time has passed since the start. */
-    void always(String what, Duration time, Supplier<Optional<String>> complaint) {
+    void always(String condition, Duration time, Supplier<Optional<String>> mismatch) {
         do {
-            Optional<String> wrong = ask(complaint);
+            Optional<String> wrong = ask(mismatch);
             if (wrong.isPresent()) {
-                throw new AssertionError(
-                        "%s: not so after %d ms: %s".formatted(what, elapsed().toMillis(), wrong.get()));
+                throw new AssertionError("%s: not so after %d ms: %s"
+                        .formatted(condition, elapsed().toMillis(), wrong.get()));
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         } while (elapsed().compareTo(time) < 0);
     }
 
-    private static Optional<String> ask(Supplier<Optional<String>> complaint) {
+    private static Optional<String> ask(Supplier<Optional<String>> mismatch) {
         try {
-            return complaint.get();
+            return mismatch.get();
         } catch (RuntimeException e) {
             // A paused, dead or starting node responds later.
             return Optional.of(e.toString());

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Order(8)
-final class JoiningMachineIT {
+final class NodeJoinIT {
     private static final Map<String, String> FOURTH = Map.of("QUORUMLB_OVERRIDES", "fourth");
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Pattern COMMAND = Pattern.compile("on the new machine within 15 minutes: (lbnode join \\S+)");
@@ -36,29 +36,29 @@ final class JoiningMachineIT {
             + " --next-hop 10.10.0.1,fd00:10::1";
 
     @BeforeEach
-    void boot(Site site) {
-        site.container("client").run("rm", "-f", "/run/four");
+    void boot(Lab lab) {
+        lab.container("client").run("rm", "-f", "/run/four");
         LabScript.run(FOURTH, "cluster-compose/compose", "up", "-d", "--no-deps", "n4");
         // The operator needs the CA directory on the host where lbctl runs.
-        site.container("n1").shell("mkdir -p /root/quorumlb-ca");
+        lab.container("n1").shell("mkdir -p /root/quorumlb-ca");
         for (String file : List.of("ca.crt", "ca.key")) {
-            site.container("n1").take(SiteAccess.file(file), "/root/quorumlb-ca");
+            lab.container("n1").copyIn(LabCredentials.file(file), "/root/quorumlb-ca");
         }
     }
 
     @AfterEach
-    void discard(Site site) {
-        site.container("n1").exec("lbctl", "node", "remove", "n4");
+    void discard(Lab lab) {
+        lab.container("n1").exec("lbctl", "node", "remove", "n4");
         LabScript.run(FOURTH, "cluster-compose/compose", "rm", "--stop", "--force", "--volumes", "n4");
-        site.container("n1").run("rm", "-r", "/root/quorumlb-ca");
+        lab.container("n1").run("rm", "-r", "/root/quorumlb-ca");
     }
 
     @Test
-    void aMachineJoinsWithOneCommandServesAndLeaves(Site site) {
-        Container operator = site.container("n1").within(LIMIT);
+    void aMachineJoinsWithOneCommandServesAndLeaves(Lab lab) {
+        Container operator = lab.container("n1").withTimeout(LIMIT);
         CompletableFuture<Traffic> traffic = CompletableFuture.supplyAsync(() -> Traffic.send(
-                site.container("client").within(LIMIT.multipliedBy(3)),
-                SitePool.WEB,
+                lab.container("client").withTimeout(LIMIT.multipliedBy(3)),
+                LabPool.WEB,
                 "--seconds",
                 Long.toString(LIMIT.multipliedBy(2).toSeconds()),
                 "--until",
@@ -70,46 +70,47 @@ final class JoiningMachineIT {
             assertTrue(add(operator).out().startsWith("n4 belongs to the cluster; it votes once"));
             Container.Output again = add(operator);
             assertTrue(again.out().contains("has not joined yet"), again.toString());
-            Matcher said = COMMAND.matcher(again.err());
-            assertTrue(said.find(), again.toString());
-            var since = Waiting.start();
-            String joined = site.container("n4").shell(said.group(1) + NETWORK);
+            Matcher printed = COMMAND.matcher(again.err());
+            assertTrue(printed.find(), again.toString());
+            var since = PollTimer.start();
+            String joined = lab.container("n4").shell(printed.group(1) + NETWORK);
             assertTrue(joined.contains("node n4 joins cluster quorumlb-site"), joined);
-            since.until("n4 votes", LIMIT, () -> missing(site));
-            since.until("routes over four nodes", LIMIT, () -> hops(site, 4));
-            Figures.say("a new machine votes and serves %s after 'lbnode join'", Figures.millis(since.elapsed()));
+            since.until("n4 votes", LIMIT, () -> missing(lab));
+            since.until("routes over four nodes", LIMIT, () -> hops(lab, 4));
+            Measurements.print(
+                    "a new machine votes and serves %s after 'lbnode join'", Measurements.millis(since.elapsed()));
 
-            site.router().pin("n4");
-            Traffic alone = site.traffic("--count", "400", "--rate", "200");
-            site.router().unpin();
+            lab.router().pin("n4");
+            Traffic alone = lab.traffic("--count", "400", "--rate", "200");
+            lab.router().unpin();
             assertEquals(0, alone.lost(), alone.toString());
 
             assertEquals("n4 no longer belongs to the cluster\n", operator.run("lbctl", "node", "remove", "n4"));
-            Waiting.start().until("routes over three nodes", LIMIT, () -> hops(site, 3));
-            Waiting.start()
+            PollTimer.start().until("routes over three nodes", LIMIT, () -> hops(lab, 3));
+            PollTimer.start()
                     .until(
                             "n4 waits to be added again",
                             LIMIT,
-                            () -> site.container("n4").log().contains("run 'lbctl node add n4 --address 172.30.0.14'")
+                            () -> lab.container("n4").log().contains("run 'lbctl node add n4 --address 172.30.0.14'")
                                     ? Optional.empty()
                                     : Optional.of("its log does not say so"));
         } finally {
-            site.container("client").run("touch", "/run/four");
+            lab.container("client").run("touch", "/run/four");
         }
         Traffic seen = traffic.join();
         assertEquals(0, seen.lost(), seen.toString());
     }
 
     private static Container.Output add(Container operator) {
-        Container.Output said = operator.exec("bash", "-c", "cd /root && lbctl node add n4 --address 172.30.0.14");
-        assertEquals(0, said.status(), said.toString());
-        return said;
+        Container.Output printed = operator.exec("bash", "-c", "cd /root && lbctl node add n4 --address 172.30.0.14");
+        assertEquals(0, printed.status(), printed.toString());
+        return printed;
     }
 
     /** Returns a mismatch unless the new node votes and every node has verified every table. */
-    private static Optional<String> missing(Site site) {
-        GetClusterStatusResponse status = site.api("n1").status();
-        List<ClusterNode> nodes = site.api("n1").nodes();
+    private static Optional<String> missing(Lab lab) {
+        GetClusterStatusResponse status = lab.api("n1").status();
+        List<ClusterNode> nodes = lab.api("n1").nodes();
         boolean votes = nodes.stream()
                 .anyMatch(node -> node.getId().equals("n4") && node.getRole() == VotingRole.VOTING_ROLE_VOTER);
         return votes && status.getConverged() && status.getNodesCount() == 4
@@ -117,8 +118,8 @@ final class JoiningMachineIT {
                 : Optional.of(status.getVerdict() + nodes);
     }
 
-    private static Optional<String> hops(Site site, int nodes) {
-        var hops = site.router().hops();
+    private static Optional<String> hops(Lab lab, int nodes) {
+        var hops = lab.router().hops();
         return hops.values().stream().allMatch(some -> some.size() == nodes)
                 ? Optional.empty()
                 : Optional.of(hops.toString());

@@ -3,10 +3,10 @@ package io.quorumlb.verify.cluster;
 import java.time.Duration;
 
 /** Prints measured figures, one per line. */
-final class Figures {
-    private Figures() {}
+final class Measurements {
+    private Measurements() {}
 
-    static void say(String text, Object... arguments) {
+    static void print(String text, Object... arguments) {
         System.out.println("measured: " + text.formatted(arguments));
     }
 

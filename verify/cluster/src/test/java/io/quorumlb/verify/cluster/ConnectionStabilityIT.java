@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 @ClusterTest
 @Tag("long")
 @Order(8)
-final class StableBaseIT {
+final class ConnectionStabilityIT {
     private static final String MEMBER = "be1";
     private static final int PORTS_OF_LOSS = 22_000;
     private static final int PORTS_OF_RETURN = 23_000;
@@ -32,18 +32,18 @@ final class StableBaseIT {
 
     @Test
     void thePredictedTablesAreTheOnesOfTheSite() {
-        assertEquals(Site.ALL, Tables.of(pool -> digest(pool, List.of())));
-        assertEquals(Site.WITHOUT_BE1, Tables.of(pool -> digest(pool, List.of(MEMBER))));
+        assertEquals(Lab.ALL, PoolDigests.of(pool -> digest(pool, List.of())));
+        assertEquals(Lab.WITHOUT_BE1, PoolDigests.of(pool -> digest(pool, List.of(MEMBER))));
     }
 
-    private static String digest(SitePool pool, List<String> gone) {
+    private static String digest(LabPool pool, List<String> gone) {
         return pool.tableWithout(gone).digest().hex();
     }
 
     @Test
-    void aFailingMemberBreaksItsOwnConnectionsAndNoOthers(Site site) {
-        var web = Prediction.ofLoss(SitePool.WEB, PORTS_OF_LOSS, MEMBER);
-        var web2 = Prediction.ofLoss(SitePool.WEB2, PORTS_OF_LOSS, MEMBER);
+    void aFailingMemberBreaksItsOwnConnectionsAndNoOthers(Lab lab) {
+        var web = ConnectionPrediction.ofLoss(LabPool.WEB, PORTS_OF_LOSS, MEMBER);
+        var web2 = ConnectionPrediction.ofLoss(LabPool.WEB2, PORTS_OF_LOSS, MEMBER);
         assertFalse(web.handedOver().isEmpty(), web::toString);
         try (HeldConnections toWeb = web.open();
                 HeldConnections toWeb2 = web2.open()) {
@@ -51,70 +51,70 @@ final class StableBaseIT {
             assertAllAnswer(web2.before(), toWeb2.opened());
             Duration detection;
             try {
-                detection = freeze(site);
+                detection = freeze(lab);
                 assertCameTrue(web, toWeb.ask());
                 assertCameTrue(web2, toWeb2.ask());
             } finally {
-                site.container(MEMBER).unpause();
+                lab.container(MEMBER).unpause();
             }
             // The previous tables are back on all three switches, and the surviving connections are unaffected.
-            site.awaitConverged(Site.ALL, RETURN);
+            lab.awaitConverged(Lab.ALL, RETURN);
             assertAllAnswer(web.kept(), toWeb.ask());
             assertAllAnswer(web2.kept(), toWeb2.ask());
-            Figures.say(
+            Measurements.print(
                     "%s frozen under %d connections to each VIP, out of both pools after %s: %s; %s",
-                    MEMBER, Prediction.CONNECTIONS, Figures.millis(detection), web, web2);
+                    MEMBER, ConnectionPrediction.CONNECTIONS, Measurements.millis(detection), web, web2);
         }
     }
 
     @Test
-    void aReturningMemberTakesItsSlotsBackAndBreaksNoConnection(Site site) {
-        var web = Prediction.ofReturn(SitePool.WEB, PORTS_OF_RETURN, MEMBER);
-        var web2 = Prediction.ofReturn(SitePool.WEB2, PORTS_OF_RETURN, MEMBER);
+    void aReturningMemberTakesItsSlotsBackAndBreaksNoConnection(Lab lab) {
+        var web = ConnectionPrediction.ofReturn(LabPool.WEB, PORTS_OF_RETURN, MEMBER);
+        var web2 = ConnectionPrediction.ofReturn(LabPool.WEB2, PORTS_OF_RETURN, MEMBER);
         assertFalse(web.handedOver().isEmpty(), web::toString);
         assertFalse(web2.handedOver().isEmpty(), web2::toString);
         try {
-            freeze(site);
+            freeze(lab);
             try (HeldConnections toWeb = web.open();
                     HeldConnections toWeb2 = web2.open()) {
                 assertAllAnswer(web.before(), toWeb.opened());
                 assertAllAnswer(web2.before(), toWeb2.opened());
-                site.container(MEMBER).unpause();
-                Duration back = site.awaitConverged(Site.ALL, RETURN);
+                lab.container(MEMBER).unpause();
+                Duration back = lab.awaitConverged(Lab.ALL, RETURN);
                 assertAllAnswer(web.before(), toWeb.ask());
                 assertAllAnswer(web2.before(), toWeb2.ask());
-                Figures.say(
+                Measurements.print(
                         "%s back under %d connections to each VIP, in both pools after %s: %s; %s",
-                        MEMBER, Prediction.CONNECTIONS, Figures.millis(back), web, web2);
+                        MEMBER, ConnectionPrediction.CONNECTIONS, Measurements.millis(back), web, web2);
             }
         } finally {
-            site.container(MEMBER).unpause();
+            lab.container(MEMBER).unpause();
         }
     }
 
     @Test
-    void noPlannedChangeBreaksAConnection(Site site) {
-        var web = Prediction.ofReturn(SitePool.WEB, PORTS_OF_PLANS, "none");
-        NodeApi api = site.api("n1");
+    void noPlannedChangeBreaksAConnection(Lab lab) {
+        var web = ConnectionPrediction.ofReturn(LabPool.WEB, PORTS_OF_PLANS, "none");
+        NodeApi api = lab.api("n1");
         try (HeldConnections older = web.open()) {
             assertAllAnswer(web.before(), older.opened());
             proven(api, api.drain(MEMBER));
             assertAllAnswer(web.before(), older.ask());
             try (HeldConnections newer =
-                    HeldConnections.open(SitePool.WEB, PORTS_OF_PLANS + 1000, PORTS_OF_PLANS + 1999)) {
+                    HeldConnections.open(LabPool.WEB, PORTS_OF_PLANS + 1000, PORTS_OF_PLANS + 1999)) {
                 Round opened = newer.opened();
                 assertFalse(opened.members().containsValue(MEMBER), "new connections to a drained member");
-                proven(api, api.weigh("be2", 3));
+                proven(api, api.setWeight("be2", 3));
                 proven(api, api.enable(MEMBER));
-                proven(api, api.weigh("be2", 1));
+                proven(api, api.setWeight("be2", 1));
                 assertAllAnswer(opened.members(), newer.ask());
                 assertAllAnswer(web.before(), older.ask());
             }
         } finally {
             api.enable(MEMBER);
-            api.weigh("be2", 1);
+            api.setWeight("be2", 1);
         }
-        site.awaitConverged(Site.ALL, RETURN);
+        lab.awaitConverged(Lab.ALL, RETURN);
     }
 
     private static void proven(NodeApi api, long revision) {
@@ -122,10 +122,10 @@ final class StableBaseIT {
     }
 
     /** Freezes the member and returns how long it took until all switches are without it. */
-    private static Duration freeze(Site site) {
-        var since = Waiting.start();
-        site.container(MEMBER).pause();
-        return site.awaitInstalled(since, Site.NODES, Site.WITHOUT_BE1, DETECTION);
+    private static Duration freeze(Lab lab) {
+        var since = PollTimer.start();
+        lab.container(MEMBER).pause();
+        return lab.awaitInstalled(since, Lab.NODES, Lab.WITHOUT_BE1, DETECTION);
     }
 
     private static void assertAllAnswer(SortedMap<Integer, String> members, Round round) {
@@ -133,7 +133,7 @@ final class StableBaseIT {
         assertEquals(members, round.members());
     }
 
-    private static void assertCameTrue(Prediction prediction, Round round) {
+    private static void assertCameTrue(ConnectionPrediction prediction, Round round) {
         assertEquals(List.of(), prediction.complaints(round), prediction.toString());
         assertEquals(Set.of(RESET), Set.copyOf(round.broken().values()), prediction.toString());
     }

@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Objects that a test creates with lbctl. Closing deletes them in reverse order. */
-final class Setup implements AutoCloseable {
+final class ScratchObjects implements AutoCloseable {
     private final Container node;
     private final List<List<String>> undo = new ArrayList<>();
 
-    Setup(Site site) {
-        node = site.container("n1");
+    ScratchObjects(Lab lab) {
+        node = lab.container("n1");
     }
 
     Container.Output lbctl(String... arguments) {
@@ -22,7 +22,7 @@ final class Setup implements AutoCloseable {
     }
 
     /** Creates an object. For a member, the name is POOL/MEMBER and the arguments repeat the member's name. */
-    void make(String noun, String name, String... arguments) {
+    void create(String noun, String name, String... arguments) {
         List<String> command = new ArrayList<>(List.of(noun, "create"));
         if (!noun.equals("member")) {
             command.add(name);

@@ -15,10 +15,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /** The client credentials that {@code cluster-compose/access} creates for the lab. */
-final class SiteAccess {
+final class LabCredentials {
     private static final Path DIRECTORY = Repository.ROOT.resolve("cluster-compose/.state/access");
 
-    private SiteAccess() {}
+    private LabCredentials() {}
 
     /** Returns one of the files. */
     static Path file(String name) {
@@ -52,7 +52,7 @@ final class SiteAccess {
     }
 
     /** Returns credentials that trust the lab's nodes but present no client certificate. */
-    static ChannelCredentials nobody() {
+    static ChannelCredentials anonymous() {
         try {
             return trusting().build();
         } catch (IOException e) {

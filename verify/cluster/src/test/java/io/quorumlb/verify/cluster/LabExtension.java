@@ -10,41 +10,41 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /** Provides the lab to tests. Starts it once, waits for convergence before each test, and heals it after each exclusive test. */
-final class SiteExtension implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, ParameterResolver {
+final class LabExtension implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, ParameterResolver {
     /** The resource lock of {@link ClusterTest} and {@link SharedClusterTest}. */
-    static final String SITE = "site";
+    static final String LAB = "site";
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        site(context);
+        lab(context);
     }
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        site(context).awaitConverged(Site.ALL, Site.RECOVERY);
+        lab(context).awaitConverged(Lab.ALL, Lab.RECOVERY);
     }
 
     @Override
     public void afterEach(ExtensionContext context) {
         if (context.getRequiredTestClass().isAnnotationPresent(ClusterTest.class)) {
-            site(context).heal();
-            site(context).restoreMembers();
+            lab(context).heal();
+            lab(context).restoreMembers();
         }
     }
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-        return parameter.getParameter().getType() == Site.class;
+        return parameter.getParameter().getType() == Lab.class;
     }
 
     @Override
-    public Site resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        return site(context);
+    public Lab resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        return lab(context);
     }
 
     /** The store closes the lab after the JVM's last test. */
-    private static Site site(ExtensionContext context) {
-        return context.getStore(StoreScope.LAUNCHER_SESSION, Namespace.create(SiteExtension.class))
-                .computeIfAbsent(Site.class, _ -> Site.up(), Site.class);
+    private static Lab lab(ExtensionContext context) {
+        return context.getStore(StoreScope.LAUNCHER_SESSION, Namespace.create(LabExtension.class))
+                .computeIfAbsent(Lab.class, _ -> Lab.up(), Lab.class);
     }
 }

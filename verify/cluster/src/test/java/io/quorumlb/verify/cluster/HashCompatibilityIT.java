@@ -42,7 +42,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("cluster")
 @Tag("long")
 @ResourceLock(value = "site", mode = ResourceAccessMode.READ)
-class HashesIT {
+class HashCompatibilityIT {
     private static final int TUPLES = 10_000;
     private static final int TUPLES_BY_MAC = 300;
     private static final MacAddress ROUTER = MacAddress.parse("02:00:00:00:aa:01");
