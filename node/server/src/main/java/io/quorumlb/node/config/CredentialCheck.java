@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Validates the configured certificates, keys and tokens before a node starts. */
-public final class CredentialCheck {
+final class CredentialCheck {
 
     private final Instant now;
     private final List<String> problems = new ArrayList<>();
@@ -30,7 +30,7 @@ public final class CredentialCheck {
     }
 
     /** Returns the problems with the client-facing files. Each message begins with the field name. */
-    public static List<String> problems(AccessSettings settings, Instant now) {
+    static List<String> problems(AccessSettings settings, Instant now) {
         var check = new CredentialCheck(now);
         if (settings instanceof AccessSettings.Secured secured) {
             var _ = check.identity(
@@ -41,7 +41,7 @@ public final class CredentialCheck {
     }
 
     /** Returns the problems with the peer-facing files. Each message begins with the field name. */
-    public static List<String> problems(PeerSettings settings, NodeId self, Instant now) {
+    static List<String> problems(PeerSettings settings, NodeId self, Instant now) {
         var check = new CredentialCheck(now);
         check.identity("peers.", settings.certificate(), settings.key(), "peers.ca", settings.ca())
                 .ifPresent(identity -> {

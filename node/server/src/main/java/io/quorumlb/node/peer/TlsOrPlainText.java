@@ -32,7 +32,7 @@ import javax.net.ssl.TrustManager;
  * Accepts TLS on the peer port and, during a migration, plain text too, by inspecting the first byte. The Raft port has
  * an equivalent, written against Ratis' shaded gRPC and Netty.
  */
-public final class TlsOrPlainText implements InternalProtocolNegotiator.ProtocolNegotiator {
+final class TlsOrPlainText implements InternalProtocolNegotiator.ProtocolNegotiator {
     /** The content type of a TLS handshake record (RFC 8446, 5.1). */
     private static final byte HANDSHAKE = 22;
 
@@ -64,7 +64,7 @@ public final class TlsOrPlainText implements InternalProtocolNegotiator.Protocol
      * @param trust verifies the other nodes' certificates
      * @param onRejected receives rejected peers; called from many threads, must not block
      */
-    public static ServerCredentials credentials(
+    static ServerCredentials credentials(
             PeerTls stage, KeyManager key, TrustManager trust, Consumer<RejectedPeer> onRejected) {
         return InternalNettyServerCredentials.create(new TlsOrPlainText(stage, key, trust, onRejected));
     }

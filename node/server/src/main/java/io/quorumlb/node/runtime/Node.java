@@ -250,7 +250,7 @@ public final class Node {
                         controller.watch());
                 var service = SystemdNotifier.of(System.getenv())) {
 
-            LOG.info("node started api={}:{} {}", configuration.address(), api.apiPort(), http);
+            LOG.info("listening api={}:{} {}", configuration.address(), api.apiPort(), http);
 
             service.ready();
             controller.run(performer, took -> {

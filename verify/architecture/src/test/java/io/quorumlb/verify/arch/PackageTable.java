@@ -205,7 +205,7 @@ final class PackageTable {
                         "maglev",
                         "net")
                 .with(PROTOBUF, GRPC, NETTY, "com.github.benmanes.caffeine.cache");
-        shell("node.tls", "text", "consensus.machine", "consensus.model").with(SLF4J);
+        shell("node.tls", "text", "consensus.machine", "consensus.model", "net").with(SLF4J);
         shell(
                         "node.peer",
                         "text",
