@@ -186,7 +186,7 @@ final class CountersIT {
         try {
             Container.Output output = node.exec("lbctl", "member", "stats", "web");
             assertEquals(1, output.status(), output.out() + output.err());
-            assertTrue(output.out().contains("n3 is not in the sum: "), output.out());
+            assertTrue(output.out().contains("node n3 is missing from the total: "), output.out());
         } finally {
             lab.container("n3").unpause();
             lab.awaitConverged(Lab.ALL, COUNTED);

@@ -47,7 +47,7 @@ final class DisasterRecoveryIT {
             Container back = lab.container(node);
             back.start();
             // Its Raft log now belongs to another cluster identity.
-            awaitWords(last, "node '%s' has another log".formatted(node), "lbctl", "doctor");
+            awaitWords(last, "node '%s' has a different Raft log".formatted(node), "lbctl", "doctor");
             last.run("lbctl", "node", "add", node, "--address", lab.api(node).address());
             back.run("/opt/site/controller", "stop");
             String reset = back.run("lbnode", "reset", "--node", node);

@@ -143,7 +143,7 @@ final class DoctorIT {
                 lab,
                 "ovs-ofctl -O OpenFlow15 add-flow br-lb cookie=0xdeadbeef,table=11,priority=7,reg0=9,actions=drop",
                 "foreign-flows",
-                "1 flows of others",
+                "1 foreign flows",
                 "ovs-ofctl -O OpenFlow15 --strict del-flows br-lb table=11,priority=7,reg0=9");
     }
 
@@ -194,7 +194,7 @@ final class DoctorIT {
                 "nft 'table ip quorumlb_blind { chain out { type filter hook output priority 0;"
                         + " ip daddr { 10.20.0.0/24, 10.30.0.0/24 } meta l4proto tcp drop; }; }'",
                 "blind-node",
-                NODE + " sees all ",
+                "node " + NODE + " cannot reach any of the ",
                 "nft delete table ip quorumlb_blind");
         lab.awaitConverged(Lab.ALL, SOON);
     }

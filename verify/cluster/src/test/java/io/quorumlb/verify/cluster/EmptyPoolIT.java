@@ -176,7 +176,7 @@ final class EmptyPoolIT {
             awaitEmpty(lab);
             awaitServed(lab, Set.of("be1", "be3"));
             String status = setup.lbctl("cluster", "status").out();
-            assertTrue(status.contains("pool few is empty since generation"), status);
+            assertTrue(status.contains("pool few has been empty since generation"), status);
             hearing(lab, "be3");
             Duration back = awaitServed(lab, Set.of("be3"));
             Measurements.print("fail_open ended after %s", Measurements.millis(back));

@@ -85,7 +85,7 @@ final class FlowRepairIT {
             NodeReport report = lab.api(FOUGHT_OVER).report();
             boolean ok = report.getDatapath().getContested()
                     && report.getProblemsList().stream()
-                            .anyMatch(problem -> problem.contains("somebody keeps changing our flows"));
+                            .anyMatch(problem -> problem.contains("another program keeps changing quorumlb flows"));
             return ok ? Optional.empty() : Optional.of(report.getDatapath().toString());
         });
         SwitchReport during = lab.api(FOUGHT_OVER).report().getDatapath();
@@ -114,7 +114,8 @@ final class FlowRepairIT {
             Duration took = since.until("the foreign flow is reported", REPAIR, () -> {
                 var node = lab.api(NODE).report();
                 boolean ok = node.getDatapath().getForeignFlows() == 1
-                        && node.getProblemsList().stream().anyMatch(problem -> problem.contains("flows of others"));
+                        && node.getProblemsList().stream()
+                                .anyMatch(problem -> problem.contains("foreign flows in the bridge"));
                 return ok
                         ? Optional.empty()
                         : Optional.of(node.getProblemsList().toString());

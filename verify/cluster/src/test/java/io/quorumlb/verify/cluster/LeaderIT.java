@@ -159,7 +159,7 @@ final class LeaderIT {
                     assertThrows(StatusRuntimeException.class, () -> SteadyWrites.read(lab.api(other)));
             assertEquals(Status.Code.UNAVAILABLE, late.getStatus().getCode(), late::getMessage);
             assertTrue(
-                    String.valueOf(late.getMessage()).contains("and " + revision + " was written through it"),
+                    String.valueOf(late.getMessage()).contains("but acknowledged revision " + revision + ":"),
                     late::getMessage);
         } finally {
             mend(cutAt);

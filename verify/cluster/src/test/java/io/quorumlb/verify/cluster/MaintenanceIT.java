@@ -86,7 +86,7 @@ final class MaintenanceIT {
         Duration left = since.elapsed();
         lab.container(node).stop(STOP_SECONDS);
         lab.container(node).start();
-        tell(asked.exec("lbctl", "node", "maintenance", "off", node), "carries traffic again");
+        tell(asked.exec("lbctl", "node", "maintenance", "off", node), "is forwarding again");
         Measurements.print(
                 "%s left traffic within %s, was back %s later",
                 node,

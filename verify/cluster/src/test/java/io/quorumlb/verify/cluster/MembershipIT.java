@@ -54,7 +54,7 @@ final class MembershipIT {
                                 ? Optional.empty()
                                 : Optional.of(nodes(lab).toString()));
         CompletableFuture<Traffic> traffic = lab.startTraffic("--seconds", "20", "--rate", "50");
-        assertTrue(lbctl(lab, "node", "remove", "n3").contains("n3 no longer belongs to the cluster"));
+        assertTrue(lbctl(lab, "node", "remove", "n3").contains("node n3 removed"));
         assertEquals(
                 List.of("n1", "n2"), nodes(lab).stream().map(ClusterNode::getId).toList());
         awaitLog(lab, "lbctl node add n3 --address " + ADDRESS);
@@ -75,8 +75,8 @@ final class MembershipIT {
                   printf damaged | dd of=$log bs=1 seek=40 conv=notrunc status=none
                 done
                 kill -9 $(cat /run/quorumlb/controller.pid)""");
-        awaitLog(lab, "Type 'lbnode reset' here");
-        awaitLog(lab, "controller ended with status 65");
+        awaitLog(lab, "Run 'lbnode reset' here");
+        awaitLog(lab, "controller exited with status 65");
         n3.run("/opt/site/controller", "stop");
         n3.run("/opt/quorumlb/lbnode/bin/lbnode", "reset", "--node", "n3");
         n3.run("/opt/site/controller", "start");

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 final class NodeJoinIT {
     private static final Map<String, String> FOURTH = Map.of("QUORUMLB_OVERRIDES", "fourth");
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final Pattern COMMAND = Pattern.compile("on the new machine within 15 minutes: (lbnode join \\S+)");
+    private static final Pattern COMMAND = Pattern.compile("on the new host within 15 minutes: (lbnode join \\S+)");
     private static final String NETWORK = " --uplink x-uplink=10.10.0.14/24,fd00:10::14/64"
             + " --segment p2=x-p2=10.20.0.14/24,fd00:20::14/64 --segment p3=x-p3=10.30.0.14/24,fd00:30::14/64"
             + " --next-hop 10.10.0.1,fd00:10::1";
@@ -67,9 +67,9 @@ final class NodeJoinIT {
                 "50"));
         try {
             // Repeating the command issues a new token.
-            assertTrue(add(operator).out().startsWith("n4 belongs to the cluster; it votes once"));
+            assertTrue(add(operator).out().startsWith("node n4 added; it becomes a voter once"));
             Container.Output again = add(operator);
-            assertTrue(again.out().contains("has not joined yet"), again.toString());
+            assertTrue(again.out().contains("was already added and can still join"), again.toString());
             Matcher printed = COMMAND.matcher(again.err());
             assertTrue(printed.find(), again.toString());
             var since = PollTimer.start();
@@ -85,7 +85,7 @@ final class NodeJoinIT {
             lab.router().unpin();
             assertEquals(0, alone.lost(), alone.toString());
 
-            assertEquals("n4 no longer belongs to the cluster\n", operator.run("lbctl", "node", "remove", "n4"));
+            assertEquals("node n4 removed\n", operator.run("lbctl", "node", "remove", "n4"));
             PollTimer.start().until("routes over three nodes", LIMIT, () -> hops(lab, 3));
             PollTimer.start()
                     .until(

@@ -98,7 +98,7 @@ final class ProtocolsIT {
                     Container.Output second =
                             setup.lbctl("listener", "create", "second", target(vip, 80), "--pool", "wide");
                     boolean refused = second.status() == 1
-                            && second.err().contains("could not be told from those to listener 'wide'");
+                            && second.err().contains("indistinguishable from those to listener 'wide'");
                     return refused ? Optional.empty() : Optional.of(second.toString());
                 });
                 setup.undoLast();
@@ -121,7 +121,7 @@ final class ProtocolsIT {
         Container.Output added =
                 setup.lbctl("member", "create", "be9", member, "--pool", pool.poolName(), "--segment", "p2");
         assertEquals(1, added.status());
-        assertTrue(added.err().contains("a pool and its listeners are of one family"), added.err());
+        assertTrue(added.err().contains("a pool and its listeners must use one address family"), added.err());
     }
 
     @Tag("long")
@@ -175,11 +175,11 @@ final class ProtocolsIT {
                     "is weakly up",
                     status -> status.getEffectiveWeight() == WEIGHT
                             && observations(status, Health.HEALTH_UP).stream()
-                                            .filter(seen -> seen.getDetail().startsWith("weak: no answer"))
+                                            .filter(seen -> seen.getDetail().startsWith("weak: no response"))
                                             .count()
                                     == Lab.NODES.size());
             String listed = setup.lbctl("member", "list", "--pool", "dns").out();
-            assertTrue(listed.contains("(weak: no answer within 500 ms counts as up)"), listed);
+            assertTrue(listed.contains("(weak: no response within 500 ms counts as up)"), listed);
             lab.container("be1").run("touch", "/run/deaf");
             awaitMember(lab, "be1", "an unreachable port is no silence", status -> status.getEffectiveWeight() == 0);
         } finally {

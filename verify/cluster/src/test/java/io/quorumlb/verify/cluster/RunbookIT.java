@@ -124,7 +124,7 @@ final class RunbookIT {
                 Container.Output printed =
                         node.exec("bash", "-c", IN_SCRATCH_DIRECTORY + "REVISION=" + revision + "; " + command);
                 // Prose may name a command without its required arguments.
-                if (printed.status() > 1 && !printed.err().matches("(?s).*([Mm]issing required|is missing).*")) {
+                if (printed.status() > 1 && !printed.err().matches("(?s).*([Mm]issing required|missing command).*")) {
                     wrong.add("%s: %d %s".formatted(command, printed.status(), printed.err()));
                 } else if (printed.status() == 1) {
                     Measurements.print(

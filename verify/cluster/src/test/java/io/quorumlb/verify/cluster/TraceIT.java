@@ -105,7 +105,7 @@ final class TraceIT {
                 TracePacketResponse response =
                         trace(lab, "n2", LabPool.WEB, SlotPrediction.TCP, from, LabPool.VIP_PORT);
                 boolean ok = response.getDisagreementsList().stream()
-                                .anyMatch(sentence -> sentence.startsWith(PLANTED + ": by its switch"))
+                                .anyMatch(sentence -> sentence.startsWith(PLANTED + ": the switch gives"))
                         && response.getDisagreementsList().stream()
                                 .anyMatch(sentence -> sentence.startsWith(PLANTED + " and n2: "))
                         && response.getTraces(0).getMember().equals(LabPool.WEB.memberName(other));
@@ -113,7 +113,8 @@ final class TraceIT {
             });
             PollTimer.start().until("lbctl says so", SOON.plusSeconds(10), () -> {
                 Container.Output output = lbctl(lab, from);
-                boolean ok = output.status() == 1 && output.out().contains("DISAGREE " + PLANTED + ": by its switch");
+                boolean ok =
+                        output.status() == 1 && output.out().contains("DISAGREE " + PLANTED + ": the switch gives");
                 return ok ? Optional.empty() : Optional.of(output.out() + output.err());
             });
         } finally {
@@ -139,7 +140,7 @@ final class TraceIT {
         try {
             Container.Output output = lbctl(lab, FIRST_PORT);
             assertEquals(2, output.status(), output.out() + output.err());
-            assertTrue(output.out().contains("n3 did not ask its switch: "), output.out());
+            assertTrue(output.out().contains("node n3 could not query its switch: "), output.out());
         } finally {
             lab.container("n3").unpause();
             lab.awaitConverged(Lab.ALL, SOON);
