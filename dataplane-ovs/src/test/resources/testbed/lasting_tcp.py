@@ -1,4 +1,4 @@
-"""Opens connections that stay, and has all of them talk: says how many old ones broke, who answers new ones, and how each broke.
+"""Keeps TCP connections open and tests them all. Prints the number that broke, the members of new ones, and each failure.
 
 usage: lasting_tcp.py VIP PORT SOURCE; each line of input is how many more to open, or "anew": forgets all without a word to the
 other side, as after a loss of power, and opens as many from the same ports; or "patient": waits long for each answer from now on

@@ -1,4 +1,4 @@
-"""Keeps its flows and has all of them talk: says how many are answered by another member than before, and who answers new ones.
+"""Keeps UDP flows open and tests them all. Prints the number that moved to another member, and the members of new ones.
 
 usage: lasting_udp.py VIP PORT SOURCE; each line of input is how many more to begin
 """

@@ -66,9 +66,9 @@ public final class IngressGuard {
                     .attribute(NFTA_TABLE_NAME, TABLE)
                     .executeNetfilter("reading the ingress guard");
             return true;
-        } catch (LinuxException refused) {
-            if (refused.errno() != ENOENT) {
-                throw refused;
+        } catch (LinuxException error) {
+            if (error.errno() != ENOENT) {
+                throw error;
             }
             return false;
         }

@@ -26,7 +26,7 @@ public final class Fuzz {
 
     private Fuzz() {}
 
-    /** Who decodes. */
+    /** The decoder under test. */
     @FunctionalInterface
     public interface Decoder {
         /**

@@ -3,7 +3,7 @@ package io.quorumlb.ovs.install;
 import java.io.Serial;
 import java.util.Objects;
 
-/** The switch could not be read or changed. The message says why and is fit for an operator. */
+/** The switch could not be read or changed. The message gives the reason, for an operator. */
 public final class DatapathException extends Exception {
     @Serial
     private static final long serialVersionUID = 1L;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class BridgeTypesTest {
-    /** What Open vSwitch 3.1 says of a bridge with an internal port, a packet socket and AF_XDP. */
+    /** The output of Open vSwitch 3.1 for a bridge with an internal port, a packet socket and AF_XDP. */
     private static final String SHOWN = """
         netdev@ovs-netdev: hit:12 missed:3
           br-lb:

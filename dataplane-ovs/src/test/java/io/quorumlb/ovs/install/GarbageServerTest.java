@@ -120,7 +120,7 @@ class GarbageServerTest {
         var datapath = datapath(Duration.ofSeconds(5));
         datapath.close();
         var failure = assertThrows(DatapathException.class, datapath::readBack);
-        assertTrue(failure.getMessage().contains("was closed"), failure.getMessage());
+        assertTrue(failure.getMessage().contains("the datapath is closed"), failure.getMessage());
     }
 
     private static byte[] noise() {

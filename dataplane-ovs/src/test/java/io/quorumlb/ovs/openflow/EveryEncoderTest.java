@@ -168,7 +168,7 @@ class EveryEncoderTest {
         FlowModEncoder.add(new Flow(new FlowKey(3, 5, match), OURS, List.of()), 1, out);
     }
 
-    /** What a switch wants to see before it takes the field. */
+    /** Returns the field's prerequisites. */
     private static Match prerequisites(Field field) {
         Match ipv4 = Match.of().with(Field.ETH_TYPE, 0x0800);
         Match ipv6 = Match.of().with(Field.ETH_TYPE, 0x86dd);

@@ -105,7 +105,7 @@ class OpenFlowFuzzTest {
         }
     }
 
-    /** What flows say, whoever wrote them, is read back as tables without a complaint. */
+    /** Arbitrary flows can be read back as slot tables without an exception. */
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {200, 201, 202, 203})
     void flowsOfAnyKindAreReadBack(long seed) {

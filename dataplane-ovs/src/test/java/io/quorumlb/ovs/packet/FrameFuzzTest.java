@@ -110,7 +110,7 @@ class FrameFuzzTest {
         assertTrue(tally.accepted() > 5_000 && tally.refused() > 5_000, tally::toString);
     }
 
-    /** What a member is told is an error again, about a packet of its own. */
+    /** A translated error is still a valid error, and quotes the member's own packet. */
     private static boolean isForwarded(byte[] bytes) {
         return IcmpError.parse(bytes)
                 .flatMap(error -> {

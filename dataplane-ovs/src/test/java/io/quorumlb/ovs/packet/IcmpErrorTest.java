@@ -132,7 +132,7 @@ class IcmpErrorTest {
         assertEquals(63, told[family == IpFamily.IPV4 ? 22 : 21]);
     }
 
-    /** What a client reads when the member refuses: its packet as it has sent it, refused by the VIP. */
+    /** A member's error reaches the client from the VIP, and quotes the packet as the client sent it. */
     @ParameterizedTest(name = "{0}, protocol {1}")
     @CsvSource({"IPV4, 6", "IPV4, 17", "IPV4, 47", "IPV6, 6", "IPV6, 17", "IPV6, 47"})
     void theClientReadsOfThePacketThatItHasSent(IpFamily family, int protocol) {

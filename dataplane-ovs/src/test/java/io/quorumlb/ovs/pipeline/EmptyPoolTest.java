@@ -68,7 +68,7 @@ class EmptyPoolTest {
                 chosen(EmptyPoolFixture.empty(EmptyPoolFixture::fallback), family));
     }
 
-    /** What the changed row leads to is there already, so there is no moment in which it leads nowhere. */
+    /** The changed flow's target is already installed, so no packet is lost in between. */
     @Test
     void becomingEmptyChangesTheListenersRowAndAddsNothingElse() {
         for (Function<IpFamily, EmptyPolicy> policy :

@@ -29,7 +29,7 @@ public final class DualStackLab implements AutoCloseable {
     /** The IP protocol that the members of pool C serve: for experiments. */
     public static final int PROTOCOL = 253;
 
-    /** Where clients are: not in a network of the node. */
+    /** The clients' addresses, which are outside the node's networks. */
     public static final int CLIENT_NETWORK = 50;
 
     private static final String PYTHON = "/usr/bin/python3";
@@ -37,7 +37,7 @@ public final class DualStackLab implements AutoCloseable {
             List.of("80", "8080", "8081", "9000", "9012", "9019", "9100", "12345");
     private static final List<String> UDP_PORTS = List.of("53", "5353", "9000", "9004", "12345");
 
-    /** How many times as slow as usual the machine is. */
+    /** The slowdown factor of the host. */
     private static final int SLOWNESS = Integer.parseInt(System.getenv().getOrDefault("SLOWNESS", "1"));
 
     private final Path directory;
