@@ -141,7 +141,7 @@ class DevClusterTest {
     }
 
     @Test
-    void aMemberThatFailsTakesNoTrafficUntilItIsHealed() {
+    void failedMemberGetsNoTrafficUntilHealed() {
         fail(1, FaultKind.FAULT_KIND_UNSPECIFIED, "web/be1");
         eventually("be1 is out", () -> member(2, "web", "be1").getSlots() == 0);
         at(2, (_, dev) -> dev.heal(HealRequest.newBuilder().setName("web/be1").build()));
@@ -149,7 +149,7 @@ class DevClusterTest {
     }
 
     @Test
-    void aDrainIsProvenOnceThePoolsThatFollowHaveTakenItIn() {
+    void drainIsVerifiedAfterLinkedPoolsApplyIt() {
         at(
                 1,
                 (api, _) -> api.createPool(CreatePoolRequest.newBuilder()
@@ -195,7 +195,7 @@ class DevClusterTest {
 
     /** A drain hands slots over: a connection that begins goes by another way through the switch. */
     @Test
-    void aTraceAgreesWithTheTableInAHandover() {
+    void traceMatchesSlotTableDuringHandover() {
         assertTrue(
                 at(1, (api, _) -> api.listServices(ListServicesRequest.getDefaultInstance())).getServicesList().stream()
                         .allMatch(service -> service.getSinceMillis() > 0),
@@ -228,7 +228,7 @@ class DevClusterTest {
     }
 
     @Test
-    void writesGoOnWithoutTheLeaderAndTheLastNodeStays() {
+    void writesSurviveLeaderLossAndLastNodeCannotBeKilled() {
         int leader = Integer.parseInt(cluster.leader().orElseThrow().value().substring(1));
         int other = leader % DevPorts.NODES + 1;
         int last = other % DevPorts.NODES + 1;
@@ -252,7 +252,7 @@ class DevClusterTest {
     }
 
     @Test
-    void aServerOnThisMachineIsProbed() throws IOException {
+    void loopbackMemberIsProbed() throws IOException {
         try (var server = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"))) {
             at(
                     1,
@@ -273,7 +273,7 @@ class DevClusterTest {
     }
 
     @Test
-    void aFrozenNodeAnswersOnlyWhoHealsIt() {
+    void frozenNodeServesOnlyTheDevService() {
         fail(2, FaultKind.FAULT_KIND_FROZEN, "n2");
         StatusRuntimeException silent = assertThrows(
                 StatusRuntimeException.class,
@@ -290,7 +290,7 @@ class DevClusterTest {
     }
 
     @Test
-    void aLeaderThatReachesNobodyIsReplaced() {
+    void partitionedLeaderIsReplaced() {
         String cut = fail(1, FaultKind.FAULT_KIND_LINK, "leader").getName();
         eventually(
                 "another one leads",
@@ -300,14 +300,14 @@ class DevClusterTest {
     }
 
     @Test
-    void aClientInAnotherLanguageDeploys() throws Exception {
+    void clientInAnotherLanguageDeploys() throws Exception {
         NodeJsProgram.assumeInstalled();
         NodeJsProgram client = NodeJsProgram.run("orchestrate.js", "--endpoint", "127.0.0.1:" + ports.api(2));
         assertEquals(0, client.status(), client.output());
     }
 
     @Test
-    void takenPortsAreNamedWithOthersThatAreFree() {
+    void portInUseErrorSuggestsFreeRange() {
         IOException refused = assertThrows(
                 IOException.class, () -> new DevProgram().run(new DevMode.Options(ports.first(), true), System.out));
         assertEquals(

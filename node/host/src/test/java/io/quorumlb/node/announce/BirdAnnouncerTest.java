@@ -22,7 +22,7 @@ class BirdAnnouncerTest {
     private Path directory;
 
     @Test
-    void announcesAndConfirms() throws Exception {
+    void announceExportsRoutesAndRenewsLease() throws Exception {
         try (var bird = RealBird.start(directory)) {
             assertEquals(List.of(), routes(bird));
 
@@ -55,7 +55,7 @@ class BirdAnnouncerTest {
     }
 
     @Test
-    void keepingConfirmsWhatIsAnnouncedAndNothingElse() throws Exception {
+    void renewExtendsLeaseOnlyForAnnouncedRoutes() throws Exception {
         try (var bird = RealBird.start(directory)) {
             assertEquals(WITHDRAWN, bird.announcer().renew(), "nothing is announced");
             assertFalse(
@@ -68,7 +68,7 @@ class BirdAnnouncerTest {
     }
 
     @Test
-    void restoringBringsBackWhatNobodyConfirmedInTime() throws Exception {
+    void restoreReannouncesRoutesAfterLeaseExpiry() throws Exception {
         try (var bird = RealBird.start(directory)) {
             var announcer = bird.announcer();
             announcer.announce(vips("10.99.0.10"));
@@ -84,7 +84,7 @@ class BirdAnnouncerTest {
     }
 
     @Test
-    void restoringLeavesWithdrawnWhatAControllerOrAnOperatorHasWithdrawn() throws Exception {
+    void restoreKeepsDeliberateWithdrawals() throws Exception {
         try (var bird = RealBird.start(directory)) {
             var announcer = bird.announcer();
             assertEquals(WITHDRAWN, announcer.restore(), "nothing was announced");
@@ -133,7 +133,7 @@ class BirdAnnouncerTest {
     }
 
     @Test
-    void noVipIsAWithdrawal() throws Exception {
+    void emptyVipSetWithdraws() throws Exception {
         try (var bird = RealBird.start(directory)) {
             var announcer = bird.announcer();
             announcer.announce(vips("10.99.0.10"));
@@ -143,7 +143,7 @@ class BirdAnnouncerTest {
     }
 
     @Test
-    void routesWithdrawnBySomeoneElseComeBack() throws Exception {
+    void externallyWithdrawnRoutesAreReannounced() throws Exception {
         try (var bird = RealBird.start(directory)) {
             var announcer = bird.announcer();
             announcer.announce(vips("10.99.0.10"));
@@ -156,7 +156,7 @@ class BirdAnnouncerTest {
     }
 
     @Test
-    void aRestartedBirdIsAnnouncedToAgain() throws Exception {
+    void routesAreReannouncedAfterBirdRestart() throws Exception {
         BirdAnnouncer announcer;
         try (var bird = RealBird.start(directory)) {
             announcer = bird.announcer();
@@ -173,7 +173,7 @@ class BirdAnnouncerTest {
     }
 
     @Test
-    void aConfigurationThatBirdRefusesIsAProblemAndConfirmsNothing() throws Exception {
+    void rejectedConfigurationIsReportedAndLeaseNotRenewed() throws Exception {
         try (var bird = RealBird.start(directory)) {
             var announcer = bird.announcer();
             announcer.announce(vips("10.99.0.10"));
@@ -189,7 +189,7 @@ class BirdAnnouncerTest {
     }
 
     @Test
-    void aBirdWithoutTheProtocolIsToldApart() throws Exception {
+    void missingProtocolIsReported() throws Exception {
         try (var bird = RealBird.start(directory)) {
             Files.writeString(directory.resolve("bird.conf"), "router id 192.0.2.1;\nprotocol device {}\n");
             bird.ask("configure");
@@ -202,7 +202,7 @@ class BirdAnnouncerTest {
     }
 
     @Test
-    void aLeaseThatCannotBeWrittenIsSaid() throws Exception {
+    void unwritableLeaseIsReported() throws Exception {
         try (var bird = RealBird.start(directory)) {
             var announcer = bird.announcer(directory.resolve("none/lease"));
             AnnounceResult result = announcer.announce(vips("10.99.0.10"));
@@ -212,7 +212,7 @@ class BirdAnnouncerTest {
     }
 
     @Test
-    void bothVersionsOfIpAreAnnouncedAndChangeAlone() throws Exception {
+    void addressFamiliesChangeIndependently() throws Exception {
         try (var bird = RealBird.start(directory)) {
             var announcer = bird.announcer();
             assertEquals(ANNOUNCED, announcer.announce(vips("10.99.0.10", "fd00:99::10")));
@@ -237,7 +237,7 @@ class BirdAnnouncerTest {
     }
 
     @Test
-    void aBirdThatKnowsNoIpv6StillAnnouncesIpv4() throws Exception {
+    void birdWithoutIpv6StillAnnouncesIpv4() throws Exception {
         try (var bird = RealBird.start(directory)) {
             Files.writeString(
                     directory.resolve("bird.conf"),

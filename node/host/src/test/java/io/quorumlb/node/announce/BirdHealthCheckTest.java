@@ -17,7 +17,7 @@ class BirdHealthCheckTest {
     Path directory = Path.of("");
 
     @Test
-    void aBirdThatRunsIsNoTroubleAndOneThatIsGoneIs() throws IOException {
+    void reportsErrorOnlyWhenBirdIsDown() throws IOException {
         Path socket;
         try (var bird = RealBird.start(directory)) {
             socket = bird.socket;

@@ -58,7 +58,7 @@ class BirdSessionTest {
     }
 
     @Test
-    void aSilentSocketEndsAtTheDeadline() throws Exception {
+    void silentSocketTimesOut() throws Exception {
         try (var server = new Speaker("")) {
             assertProblem(server.path, HASTY, "did not respond within 300 ms");
         }
@@ -74,7 +74,7 @@ class BirdSessionTest {
     }
 
     @Test
-    void garbageIsNotTakenForAnAnswer() throws Exception {
+    void garbageIsRejected() throws Exception {
         try (var server = new Speaker("HTTP/1.1 400 Bad\u0007 Request\r\n\r\n")) {
             assertProblem(server.path, "not BIRD: it sent 'HTTP/1.1 400 Bad? Request?'");
         }
@@ -87,14 +87,14 @@ class BirdSessionTest {
     }
 
     @Test
-    void anEndlessReplyIsCutOff() throws Exception {
+    void oversizedReplyIsRejected() throws Exception {
         try (var server = new Speaker("1".repeat(2 << 20))) {
             assertProblem(server.path, Duration.ofSeconds(30), "longer than 1048576 bytes");
         }
     }
 
     @Test
-    void aClosedConnectionIsNotAnAnswer() throws Exception {
+    void closedConnectionFails() throws Exception {
         try (var server = new Speaker(GREETING);
                 var session = BirdSession.open(server.path, LIMIT)) {
             server.hangUp();
@@ -103,7 +103,7 @@ class BirdSessionTest {
     }
 
     @Test
-    void aFrozenProcessWithAFullQueueBlocksNobody() throws Exception {
+    void fullListenQueueDoesNotBlock() throws Exception {
         Path path = directory.resolve("frozen.ctl");
         try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             server.bind(UnixDomainSocketAddress.of(path), 1);
@@ -115,7 +115,7 @@ class BirdSessionTest {
     }
 
     @Test
-    void theAnnouncerTurnsAllOfThisIntoAProblem() throws Exception {
+    void announcerReportsSessionErrors() throws Exception {
         var vips = new TreeSet<>(List.of(IpAddress.parse("10.99.0.10")));
         try (var server = new Speaker("hello\n")) {
             var includes = new TreeMap<>(Map.of(IpFamily.IPV4, directory.resolve("vips.conf")));

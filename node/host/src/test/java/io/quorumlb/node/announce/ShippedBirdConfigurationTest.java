@@ -40,7 +40,7 @@ class ShippedBirdConfigurationTest {
     }
 
     @Test
-    void itIsGoodWithAndWithoutItsLinesForIpv6() throws IOException {
+    void nodeConfigurationIsValidWithAndWithoutIpv6() throws IOException {
         assertGood(node());
         String both = node().replaceAll("(?m)^#(?=define|protocol|  [a-z]|})", "");
         assertTrue(both.contains("\nprotocol bgp towards_router6"), both);
@@ -48,14 +48,14 @@ class ShippedBirdConfigurationTest {
     }
 
     @Test
-    void theRoutersIsGood() throws IOException {
+    void routerConfigurationIsValid() throws IOException {
         Matcher router = ROUTER.matcher(Files.readString(PAGE));
         assertTrue(router.find());
         assertGood(router.group(1));
     }
 
     @Test
-    void aControllerAnnouncesVipsOfBothVersionsByIt() throws Exception {
+    void nodeConfigurationAnnouncesBothAddressFamilies() throws Exception {
         // Silent: this test has no network of its own.
         String text = node().replace("log syslog", "log \"%s\"".formatted(directory.resolve("bird.log")))
                 .replace("protocol bfd {", "protocol bfd {\n  disabled;")

@@ -80,7 +80,7 @@ class WatchdogTest {
     }
 
     @Test
-    void routesStepBackWithoutAControllerAndAreNotForgottenByARestart() throws Exception {
+    void leaseExpiryDemotesRoutesAcrossWatchdogRestart() throws Exception {
         try (var bird = RealBird.start(directory)) {
             Duration waited;
             Process first = watchdog(bird);
@@ -106,7 +106,7 @@ class WatchdogTest {
     }
 
     @Test
-    void whoStoodStillStepsBackAtOnceUntilAControllerConfirms() throws Exception {
+    void pauseDemotesRoutesUntilLeaseIsRenewed() throws Exception {
         try (var bird = RealBird.start(directory)) {
             Process watchdog = watchdog(bird);
             try {
@@ -130,7 +130,7 @@ class WatchdogTest {
 
     /** A machine that has just woken has much to do: BIRD may answer later than the watchdog waits. */
     @Test
-    void whoStoodStillStepsBackAlsoIfBirdIsSlowToWake() throws Exception {
+    void pauseDemotesRoutesEvenIfBirdResumesLate() throws Exception {
         try (var bird = RealBird.start(directory)) {
             Process watchdog = watchdog(bird);
             try {

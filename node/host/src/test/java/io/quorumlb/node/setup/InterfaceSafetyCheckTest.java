@@ -57,40 +57,40 @@ class InterfaceSafetyCheckTest {
     }
 
     @Test
-    void anInterfaceThatServesNobodyElseIsTaken() {
+    void unusedInterfaceIsAccepted() {
         assertEquals("", problem("eno5", ""));
         assertEquals("", problem("eno5", "192.0.2.10"));
     }
 
     @Test
-    void theDefaultRouteStaysAlsoOnWhatIsMadeOfAnInterface() {
+    void defaultRouteOnInterfaceOrUpperDeviceIsRejected() {
         assertRefused("eno1 carries the host's default route", "eno1", "");
         assertRefused("eno2, through bond0.7 on top of it, carries the host's default route", "eno2", "");
     }
 
     @Test
-    void theOperatorIsNotCutOff() {
+    void sshInterfaceIsRejected() {
         assertRefused("eno5 carries your SSH connection (to 10.10.0.99)", "eno5", "10.10.0.99");
         assertRefused("eno3, through eno3.5 on top of it, carries your SSH connection", "eno3", "203.0.113.10");
     }
 
     @Test
-    void theNodesGoOnHearingEachOther() {
+    void controlInterfaceIsRejected() {
         assertRefused("eno4 has the control address 172.30.0.11", "eno4", "");
     }
 
     @Test
-    void whatWouldFallSilentIsNamed() {
+    void upperDeviceWithAddressIsRejected() {
         assertRefused("eno3 carries 203.0.113.10/24, which would become unreachable", "eno3", "");
     }
 
     @Test
-    void aMistypedNameIsAnsweredWithThoseThereAre() {
+    void unknownInterfaceErrorListsExistingOnes() {
         assertRefused("this host has no interface 'eno9'; it has bond0, bond0.7, eno1", "eno9", "");
     }
 
     @Test
-    void theAddressOfASessionIsTheThirdWord() {
+    void sshAddressIsThirdField() {
         assertEquals(
                 Optional.of(IpAddress.parse("192.0.2.10")), OperatorSession.parse("198.51.100.7 51234 192.0.2.10 22"));
         assertEquals(

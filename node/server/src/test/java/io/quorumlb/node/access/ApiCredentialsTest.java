@@ -114,7 +114,7 @@ class ApiCredentialsTest {
     }
 
     @Test
-    void aNewCertificateIsUsedAndAHandshakeUnderWayKeepsItsOwn() throws Exception {
+    void reloadDoesNotAffectHandshakeInProgress() throws Exception {
         ReloadingKeyManager key = files.key();
         String alias = String.valueOf(key.chooseEngineServerAlias("EC", null, null));
         install("two");
@@ -127,7 +127,7 @@ class ApiCredentialsTest {
     }
 
     @Test
-    void whenTheCertificateEndsIsToldAgainAndAgain() throws Exception {
+    void expiryIsReportedOnEveryPoll() throws Exception {
         assertEquals(List.of(files.notAfter()), ends);
         files.poll();
         install("two");
@@ -137,7 +137,7 @@ class ApiCredentialsTest {
     }
 
     @Test
-    void filesWithSecretsThatEverybodyMayReadAreNamedAsLongAsTheyAre() throws Exception {
+    void worldReadableSecretsAreReportedUntilFixed() throws Exception {
         Path key = directory.resolve("node.key");
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
         assertTrue(files.worldReadable().contains(key));
@@ -146,7 +146,7 @@ class ApiCredentialsTest {
     }
 
     @Test
-    void aCertificateWithoutItsKeyLeavesTheOneBefore() throws Exception {
+    void mismatchedKeyKeepsPreviousCertificate() throws Exception {
         copy(ca.certificate("two"), "node.crt");
         files.poll();
         assertEquals("CN=one", subject());
@@ -157,7 +157,7 @@ class ApiCredentialsTest {
 
     @ParameterizedTest
     @CsvSource({"node.crt, ''", "node.key, 'nothing'", "node.crt, '-----BEGIN CERTIFICATE----- AAAA'", "tokens, 'a b'"})
-    void brokenFilesLeaveThoseBefore(String file, String content) throws Exception {
+    void invalidFilesKeepPreviousCredentials(String file, String content) throws Exception {
         Files.writeString(directory.resolve(file), content);
         files.poll();
         assertEquals("CN=one", subject());
@@ -169,7 +169,7 @@ class ApiCredentialsTest {
     }
 
     @Test
-    void aCertificateThatHasEndedIsNotTaken() throws Exception {
+    void expiredCertificateIsNotLoaded() throws Exception {
         install("ended");
         files.poll();
         assertEquals("CN=one", subject());
@@ -178,7 +178,7 @@ class ApiCredentialsTest {
 
     @ParameterizedTest
     @CsvSource({"UTF-8", "UTF-16LE", "ISO-8859-1"})
-    void tokensMayBeSavedByAnyEditor(String charset) throws IOException {
+    void tokenFileAcceptsEditorEncodings(String charset) throws IOException {
         String mark = charset.startsWith("UTF") ? "\ufeff" : "";
         String text = "%s# B\u00fcro\r\nci viewer %s".formatted(mark, TokenFileTest.sha256("new"));
         Files.write(directory.resolve("tokens"), text.getBytes(Charset.forName(charset)));
@@ -187,7 +187,7 @@ class ApiCredentialsTest {
     }
 
     @Test
-    void tokensChange() throws IOException {
+    void tokensAreReloaded() throws IOException {
         var known = assertInstanceOf(Result.Authenticated.class, token("bearer deploy"));
         assertEquals(Role.OPERATOR, known.caller().role());
         assertEquals("ci", known.caller().name());
@@ -203,17 +203,17 @@ class ApiCredentialsTest {
         "deploy, the authorization header is not 'Bearer TOKEN'",
         "'Bearer ', 'the token has 0 characters, expected 1..4096'"
     })
-    void otherHeadersAreNoTokens(String header, String reason) {
+    void malformedAuthorizationHeaderIsRejected(String header, String reason) {
         assertEquals(reason, reason(token(header)));
     }
 
     @Test
-    void aLongTokenIsNotEvenLookedAt() {
+    void oversizedTokenIsRejected() {
         assertEquals("the token has 5000 characters, expected 1..4096", reason(token("Bearer " + "a".repeat(5_000))));
     }
 
     @Test
-    void theSubjectIsTheCaller() throws Exception {
+    void subjectIdentifiesCaller() throws Exception {
         var anna = assertInstanceOf(Result.Authenticated.class, certificate("anna"));
         assertEquals("anna", anna.caller().name());
         assertEquals(Role.OPERATOR, anna.caller().role());
@@ -221,13 +221,13 @@ class ApiCredentialsTest {
 
     @ParameterizedTest
     @CsvSource({"nobody, has 0 roles", "twice, has 2 roles", "loud, name 'lo;ud'", "ended, not trusted"})
-    void otherSubjectsAreNobody(String alias, String part) throws Exception {
+    void invalidSubjectIsRejected(String alias, String part) throws Exception {
         String reason = reason(certificate(alias));
         assertTrue(reason.contains(part), reason);
     }
 
     @Test
-    void aClientOfAnotherAuthorityIsNobodyFromTheChangeOn() throws Exception {
+    void caChangeRejectsClientsOfOldCa() throws Exception {
         assertInstanceOf(Result.Authenticated.class, certificate("anna"));
         TestCa other = new TestCa(directory, "other");
         Path trusted = directory.resolve("trusted");
@@ -249,7 +249,7 @@ class ApiCredentialsTest {
     }
 
     @Test
-    void aNodeDoesNotStartWithoutItsFiles() throws IOException {
+    void missingFilesPreventStart() throws IOException {
         Path missing = directory.resolve("missing");
         String message = String.valueOf(assertThrows(
                         IOException.class,

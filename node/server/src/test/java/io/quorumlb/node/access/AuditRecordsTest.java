@@ -48,7 +48,7 @@ class AuditRecordsTest {
     }
 
     @Test
-    void whatIsDoneIsRecordedOnceWithWhoHasDoneIt() throws Exception {
+    void writeIsAuditedOnceWithItsCaller() throws Exception {
         var otto = site.as("operator");
         CreateSegmentRequest write = SEGMENT.toBuilder()
                 .setOptions(WriteOptions.newBuilder().setRequestId("deploy-7"))
@@ -92,7 +92,7 @@ class AuditRecordsTest {
     }
 
     @Test
-    void takingBackSaysWhoAndIsNoWayAroundRoles() throws Exception {
+    void undoIsAuditedAndEnforcesRoles() throws Exception {
         site.node.raiseFeatureLevel();
         var otto = site.as("operator");
         long revision = otto.createSegment(SEGMENT).getRevision();

@@ -58,7 +58,7 @@ class ClientAccessTest {
     }
 
     @Test
-    void whoMayOpenTheSocketAdministersUnderItsOwnName() throws Exception {
+    void socketUserIsAdministratorUnderOwnName() throws Exception {
         Path socket = directory.resolve("api.sock");
         String body = "{\"segment\": {\"name\": \"p2\", \"prefix\": \"10.20.0.0/24\"}}";
         String request =
@@ -78,7 +78,7 @@ class ClientAccessTest {
     }
 
     @Test
-    void whoDoesNotSayWhoItIsIsRefusedOnBothPortsAndRecorded() throws Exception {
+    void unauthenticatedCallIsRejectedAndAuditedOnBothPorts() throws Exception {
         String message = String.valueOf(failed(
                         Code.UNAUTHENTICATED,
                         () -> site.node.api(site.nobody()).listSegments(ListSegmentsRequest.getDefaultInstance()))
@@ -100,7 +100,7 @@ class ClientAccessTest {
     }
 
     @Test
-    void theHealthServiceStaysOpen() throws IOException {
+    void healthServiceNeedsNoAuthentication() throws IOException {
         var health = HealthGrpc.newBlockingStub(site.node.channel(site.nobody().build()))
                 .withDeadlineAfter(20, TimeUnit.SECONDS)
                 .check(HealthCheckRequest.getDefaultInstance());
@@ -108,7 +108,7 @@ class ClientAccessTest {
     }
 
     @Test
-    void aViewerReadsAndDoesNotWriteOnBothPorts() throws Exception {
+    void viewerCanReadButNotWriteOnBothPorts() throws Exception {
         for (var api : List.of(site.as("viewer"), site.node.api(site.nobody(), NodeWithRoles.TOKEN))) {
             assertEquals(
                     0,
@@ -148,7 +148,7 @@ class ClientAccessTest {
     @ParameterizedTest
     // A client does not even show a certificate of an authority that the node does not name.
     @CsvSource({"fake, UNAUTHENTICATED", "ended, UNAVAILABLE"})
-    void certificatesOfStrangersAndOfThePastMakeNobody(String alias, Code code) throws Exception {
+    void untrustedAndExpiredCertificatesAreRejected(String alias, Code code) throws Exception {
         TestCa signer = alias.equals("fake")
                 ? new TestCa(directory, "stranger").issue("fake", "CN=anna, OU=quorumlb-admin")
                 : site.ca.issueEnded("ended", "CN=anna, OU=quorumlb-admin");
@@ -166,7 +166,7 @@ class ClientAccessTest {
     }
 
     @Test
-    void metricsAreForThoseWhomTheNodeKnows() throws Exception {
+    void metricsRequireAuthentication() throws Exception {
         HttpResponse<String> unknown = metrics(site.client);
         assertEquals(401, unknown.statusCode());
         assertTrue(unknown.body().startsWith("the request has neither a client certificate"), unknown.body());

@@ -43,7 +43,7 @@ class TlsPortTest {
     }
 
     @Test
-    void withoutTlsNothingIsAnsweredButThat() throws Exception {
+    void plainTextRequestIsToldToUseTls() throws Exception {
         HttpRequest plain = HttpRequest.newBuilder(
                         URI.create(site.call("ListSegments").toString().replace("https", "http")))
                 .POST(BodyPublishers.noBody())
@@ -54,7 +54,7 @@ class TlsPortTest {
     }
 
     @Test
-    void aHandshakeThatStallsIsCutOff() throws IOException {
+    void stalledHandshakeIsClosed() throws IOException {
         try (Socket socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), site.node.jsonPort())) {
             socket.setSoTimeout(20_000);
             // The head of a record that never comes.
@@ -67,7 +67,7 @@ class TlsPortTest {
     }
 
     @Test
-    void aNewCertificateIsShownWhileCallsGoOnAndNoneFails() throws Exception {
+    void certificateRenewalFailsNoCall() throws Exception {
         int calls = 0;
         var anna = site.as("admin").withDeadlineAfter(60, TimeUnit.SECONDS);
         String before = shown();

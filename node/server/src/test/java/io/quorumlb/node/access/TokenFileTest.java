@@ -31,7 +31,7 @@ class TokenFileTest {
     }
 
     @Test
-    void aTokenStandsForWhoItsLineSays() {
+    void tokenMapsToNameAndRole() {
         TokenFile file =
                 TokenFile.parse("""
                 # who may look
@@ -48,7 +48,7 @@ class TokenFileTest {
     }
 
     @Test
-    void aFileOfTheFirstReleaseSaysWhatItSaid() throws IOException {
+    void firstReleaseFileKeepsItsMeaning() throws IOException {
         TokenFile file = TokenFile.parse(
                 Files.readString(Path.of("src", "test", "resources", "released", "format-1", "tokens")));
         assertEquals(3, file.size());
@@ -67,7 +67,7 @@ class TokenFileTest {
                 "dashboard viewer secret-token| not a SHA-256",
                 "dash;board viewer SHA| name 'dash;board'"
             })
-    void aBadLineIsNamed(String line, String part) {
+    void invalidLineIsReported(String line, String part) {
         String text = "a admin %s\n%s\n".formatted(sha256("a"), line.replace("SHA", sha256("b")));
         String message = refused(text);
         assertTrue(message.startsWith("line 2: "), message);
@@ -76,13 +76,13 @@ class TokenFileTest {
     }
 
     @Test
-    void oneTokenStandsForOneOnly() {
+    void duplicateTokenIsRejected() {
         String line = " viewer %s\n".formatted(sha256("a"));
         assertTrue(refused("a" + line + "b" + line).startsWith("line 2: the same token"));
     }
 
     @Test
-    void thereIsALimit() {
+    void tooManyTokensAreRejected() {
         var text = new StringBuilder();
         for (int i = 0; i <= TokenFile.COUNT_MAX; i++) {
             text.append("a viewer ").append(sha256("t" + i)).append('\n');
@@ -96,7 +96,7 @@ class TokenFileTest {
     }
 
     @Test
-    void whateverIsThereIsReadOrRefusedWithItsLine() {
+    void randomInputParsesOrReportsItsLine() {
         Random random = new Random(11);
         String good = "a viewer " + sha256("a") + "\n# b\nci operator " + sha256("b") + "\n";
         for (int i = 0; i < 5_000; i++) {

@@ -115,7 +115,7 @@ class UnreadResponsesTest {
     }
 
     @Test
-    void theConnectionEnds() throws Exception {
+    void unreadResponsesCloseTheConnection() throws Exception {
         ManagedChannel lazy = connect(serve(Duration.ofMillis(500)));
         var _ = ask(lazy);
         awaitState(lazy, ConnectivityState.READY);
@@ -123,7 +123,7 @@ class UnreadResponsesTest {
     }
 
     @Test
-    void theNodeKeepsOnlySoMuchForIt() throws Exception {
+    void unreadResponseBytesAreBounded() throws Exception {
         Server server = serve(Duration.ofMinutes(10));
         ManagedChannel lazy = connect(server);
         List<CompletableFuture<Status>> asked = new ArrayList<>();

@@ -131,7 +131,7 @@ class DataDirCommandsTest {
     }
 
     @Test
-    void aSurvivorGoesOnAloneOnlyIfTheOthersAreGoneAndSomebodyMeansIt() throws Exception {
+    void recoverRequiresLostPeersAndConfirmation() throws Exception {
         List<Log> logs = new ArrayList<>();
         for (String node : List.of("n1", "n2", "n3")) {
             logs.add(new Log(node));
@@ -171,7 +171,7 @@ class DataDirCommandsTest {
     }
 
     @Test
-    void aBackupIsForNodesWithoutALogAndOfTheClusterThatIsMeant() throws Exception {
+    void restoreRequiresEmptyNodeAndMatchingCluster() throws Exception {
         ClusterState state = RandomCommands.state(4, 200);
         BackupFile backup = BackupFile.of(
                 new BackupHeader(

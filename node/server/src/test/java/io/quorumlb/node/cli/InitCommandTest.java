@@ -74,7 +74,7 @@ class InitCommandTest {
     }
 
     @Test
-    void whatItWritesIsGoodAndHasTlsBetweenNodesFromTheFirstStart() throws Exception {
+    void writesValidConfigurationWithPeerTls() throws Exception {
         run(N1, Optional.empty(), FLAGS);
         NodeConfiguration written = ConfigurationFile.load(file());
         assertEquals(new NodeId("n1"), written.self());
@@ -100,7 +100,7 @@ class InitCommandTest {
 
     /** What is said to be the default is one, and examples are possible. */
     @Test
-    void whatIsThereAsACommentCanBeUsed() throws Exception {
+    void commentedFieldsAreValidDefaults() throws Exception {
         run(N1, Optional.empty(), FLAGS);
         String text = Files.readString(file());
         NodeConfiguration written = ConfigurationFile.parse("written", text);
@@ -127,7 +127,7 @@ class InitCommandTest {
     }
 
     @Test
-    void whatIsThereStays() throws Exception {
+    void existingFileIsNotOverwritten() throws Exception {
         Files.writeString(file(), "mine");
         String refused = String.valueOf(assertThrows(IOException.class, () -> run(N1, Optional.empty(), FLAGS))
                 .getMessage());
@@ -144,7 +144,7 @@ class InitCommandTest {
     }
 
     @Test
-    void withoutATerminalAllThatIsMissingIsNamedWithItsFlag() {
+    void missingFlagsAreListedWithoutTerminal() {
         String refused = refused(TestEnvironment.UNKNOWN_HOST, List.of());
         for (String flag : List.of("--node ID", "--nodes ID=ADDRESS,...", "--uplink ", "--segment ", "--next-hop ")) {
             assertTrue(refused.contains(flag), refused);
@@ -156,14 +156,14 @@ class InitCommandTest {
     }
 
     @Test
-    void allWrongWordsAreNamedAtOnce() {
+    void invalidValuesAreReportedTogether() {
         String refused = refused(N1, List.of("--nodes", "n1", "--uplink", "eno2=192.0.2.11"));
         assertTrue(refused.contains("--nodes: 'n1' does not match ID=ADDRESS,..."), refused);
         assertTrue(refused.contains("--uplink: '192.0.2.11' is not an address with its prefix length"), refused);
     }
 
     @Test
-    void whatDoesNotFitTogetherIsNotWritten() {
+    void inconsistentConfigurationIsNotWritten() {
         String refused = refused(
                 N1,
                 List.of(
@@ -174,7 +174,7 @@ class InitCommandTest {
     }
 
     @Test
-    void atATerminalItAsksUntilTheAnswerFits() throws Exception {
+    void promptRepeatsUntilInputIsValid() throws Exception {
         run(N1, Optional.of("""
 
                 shop
@@ -196,7 +196,7 @@ class InitCommandTest {
     }
 
     @Test
-    void whoGoesAwayLeavesNothing() {
+    void endOfInputWritesNothing() {
         assertThrows(IOException.class, () -> run(N1, Optional.of("n1\n"), List.of()));
         assertFalse(Files.exists(file()));
     }

@@ -94,7 +94,7 @@ class JoinCommandTest {
     }
 
     @Test
-    void whatTheTokenUnlocksMakesTheNode() throws Exception {
+    void offerConfiguresTheNode() throws Exception {
         // As somebody types it from a screen.
         join(token.toString().toLowerCase(Locale.ROOT).replace("-", " - "));
         NodeConfiguration made = ConfigurationFile.load(directory.resolve("node.yaml"));
@@ -110,7 +110,7 @@ class JoinCommandTest {
     }
 
     @Test
-    void whatHasFailedIsSimplyTypedAgain() throws Exception {
+    void failedJoinCanBeRetried() throws Exception {
         Path inTheWay = Files.createFile(directory.resolve("etc"));
         Path file = inTheWay.resolve("node.yaml");
         assertThrows(IOException.class, () -> join(token.toString(), file));
@@ -124,7 +124,7 @@ class JoinCommandTest {
     }
 
     @Test
-    void anotherTokenGetsNothingAndChangesNothing() {
+    void unknownTokenChangesNothing() {
         String said = String.valueOf(
                 assertThrows(IOException.class, () -> join(JoinToken.generate().toString()))
                         .getMessage());
@@ -134,14 +134,14 @@ class JoinCommandTest {
     }
 
     @Test
-    void aTokenThatIsNoneIsNamed() {
+    void malformedTokenIsReported() {
         String said = String.valueOf(assertThrows(IllegalArgumentException.class, () -> join("2345-6789"))
                 .getMessage());
         assertTrue(said.contains("24 letters and digits"), said);
     }
 
     @Test
-    void aFolderRemembersHowItsLogBegins() throws Exception {
+    void logDirectoryKeepsItsIdentity() throws Exception {
         Path log = directory.resolve("raft");
         assertEquals(Optional.empty(), LogDirectory.read(log));
         LogDirectory begun = LogDirectory.create(log, LogStart.JOIN);

@@ -44,7 +44,7 @@ class MainTest {
     }
 
     @Test
-    void filesThatAreNamedAreLookedAtAndAllFaultsSaid() throws Exception {
+    void checkReportsAllProblemsWithNamedFiles() throws Exception {
         Path work = Files.createDirectory(directory.resolve("work"));
         var ca = new TestCa(work, "ca")
                 .issue("n1", "CN=n1, OU=quorumlb-node")
@@ -98,7 +98,7 @@ class MainTest {
     }
 
     @Test
-    void aWrongConfigurationIs64AndStartsNothing() throws Exception {
+    void invalidConfigurationExitsWith64() throws Exception {
         Path file = Files.writeString(directory.resolve("node.yaml"), "node: n1\n");
         assertEquals(64, run(started::add, file.toString()));
         assertTrue(
@@ -110,7 +110,7 @@ class MainTest {
     }
 
     @Test
-    void aFailedStartIsOneSentence() throws Exception {
+    void failedStartPrintsOneLine() throws Exception {
         Path file = Files.writeString(directory.resolve("node.yaml"), ConfigurationFileTest.GOOD);
         int exit = run(
                 _ -> {
@@ -125,7 +125,7 @@ class MainTest {
 
     @ParameterizedTest
     @CsvSource({"DISK,74", "STORED,65", "OTHER,1"})
-    void whoStartsTheNodeAgainLearnsWhetherThatHelps(LogFault fault, int exit) throws Exception {
+    void logFaultSelectsExitCode(LogFault fault, int exit) throws Exception {
         Path file = Files.writeString(directory.resolve("node.yaml"), ConfigurationFileTest.GOOD);
         int ended = run(
                 _ -> {
@@ -137,7 +137,7 @@ class MainTest {
     }
 
     @Test
-    void aDefectShowsNoStackTrace() throws Exception {
+    void internalErrorPrintsNoStackTrace() throws Exception {
         Path file = Files.writeString(directory.resolve("node.yaml"), ConfigurationFileTest.GOOD);
         int exit = run(
                 _ -> {

@@ -100,7 +100,7 @@ class SetupCommandTest {
     }
 
     @Test
-    void whatIsMadeIsThereOnceHoweverOftenItWasBegunAndIsTakenBackWhole() throws Exception {
+    void setupIsIdempotentAndUndoRestoresEverything() throws Exception {
         OvsTools.require("nft");
         OvsTools.require("ethtool");
         try (var machine = new Namespace("setup");
@@ -155,7 +155,7 @@ class SetupCommandTest {
     }
 
     @Test
-    void theWayOutOfTheMachineIsNotTaken() throws Exception {
+    void setupRejectsInterfacesInUse() throws Exception {
         try (var machine = new Namespace("claim");
                 var others = new Namespace("claim2")) {
             cable(machine, others);

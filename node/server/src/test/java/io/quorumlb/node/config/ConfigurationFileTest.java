@@ -63,14 +63,14 @@ public class ConfigurationFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void aFileMayBeSavedByAnyEditor(String charset) throws Exception {
+    void acceptsEditorEncodings(String charset) throws Exception {
         Path file = directory.resolve("node.yaml");
         Files.write(file, ("\ufeff" + GOOD.replace("\n", "\r\n")).getBytes(Charset.forName(charset)));
         assertEquals(ConfigurationFile.parse("node.yaml", GOOD), ConfigurationFile.load(file));
     }
 
     @Test
-    void theSocketIsWhereLbctlLooksUnlessItIsSaidOtherwise() throws Exception {
+    void socketDefaultsToLbctlPath() throws Exception {
         assertEquals(
                 Optional.of(Path.of("/run/quorumlb/api.sock")),
                 ConfigurationFile.parse("node.yaml", GOOD).socket());
@@ -152,7 +152,7 @@ public class ConfigurationFileTest {
     }
 
     @Test
-    void nodesRequireTlsOfEachOtherOnceTheyHaveCertificates() throws Exception {
+    void peersSectionRequiresTlsByDefault() throws Exception {
         assertEquals(
                 Optional.empty(), ConfigurationFile.parse("node.yaml", GOOD).peers());
         String files = "peers: {certificate: /a/peer.crt, key: /a/peer.key, ca: /a/ca.crt%s}\n";
@@ -171,7 +171,7 @@ public class ConfigurationFileTest {
     }
 
     @Test
-    void theSitesNodesRequireTlsOfEachOther() throws Exception {
+    void labNodesRequirePeerTls() throws Exception {
         String template = Files.readString(Repository.path("cluster-compose", "node", "node.yaml.in"));
         String filled = template.replace("@NODE@", "n1")
                 .replace("@NUMBER@", "1")
@@ -184,7 +184,7 @@ public class ConfigurationFileTest {
     }
 
     @Test
-    void accessIsOnLoopbackUnlessItSaysOtherwise() throws Exception {
+    void accessDefaultsToLoopback() throws Exception {
         assertEquals(
                 new AccessSettings.Loopback(),
                 ConfigurationFile.parse("node.yaml", GOOD).access());
@@ -214,7 +214,7 @@ public class ConfigurationFileTest {
     }
 
     @Test
-    void oneVersionOfIpIsEnough() throws Exception {
+    void oneAddressFamilyIsEnough() throws Exception {
         String four = GOOD.replace(", nextHop6: \"fd00:10::1\"", "").replaceAll("(?m)^ +vips6:.*\n", "");
         String six = GOOD.replace("nextHop: 10.10.0.1, ", "").replaceAll("(?m)^ +vips:.*\n", "");
         assertEquals(
@@ -273,12 +273,12 @@ public class ConfigurationFileTest {
                 "node: n1|node: n1\\nnode: n1|line 2 is not valid YAML: Duplicate",
                 "node: n1|node: {n1|is not valid YAML: ",
             })
-    void eachMistakeIsNamed(String good, String bad, String expected) {
+    void eachErrorIsReported(String good, String bad, String expected) {
         assertProblem(GOOD.replace(good, bad.replace("\\n", "\n")), expected);
     }
 
     @Test
-    void sectionsThatAreMissingAreNamedOnce() {
+    void missingSectionIsReportedOnce() {
         var refused = assertThrows(
                 ConfigurationException.class, () -> ConfigurationFile.parse("node.yaml", "node: n1\nsegments: {}\n"));
         assertEquals("""
@@ -292,7 +292,7 @@ public class ConfigurationFileTest {
     }
 
     @Test
-    void whatIsNoConfigurationIsRefused() throws Exception {
+    void unreadableOrMalformedFileIsRejected() throws Exception {
         assertProblem("", "expected YAML with 'name: value' fields");
         assertProblem("- a\n", "expected YAML with 'name: value' fields");
         assertProblem("\u0001", "is not valid YAML");

@@ -39,7 +39,7 @@ class LinksReaderTest {
     }
 
     @Test
-    void whatALinkSaysNeedNotBeSaidAgain() throws Exception {
+    void linksImplyAttachments() throws Exception {
         NodeConfiguration configuration = parse(GOOD);
         assertEquals(
                 List.of("uplink", "p2"),
@@ -53,7 +53,7 @@ class LinksReaderTest {
     }
 
     @Test
-    void aMacAddressIsMadeOfTheNamesOfClusterNodeAndNetwork() throws Exception {
+    void defaultMacDerivesFromClusterNodeAndLink() throws Exception {
         MacAddress made = parse(GOOD).links().getFirst().mac();
         assertEquals(made, parse(GOOD).links().getFirst().mac());
         assertNotEquals(
@@ -63,7 +63,7 @@ class LinksReaderTest {
     }
 
     @Test
-    void aSegmentWithoutALinkIsTheOperators() throws Exception {
+    void segmentWithoutLinkIsManagedExternally() throws Exception {
         NodeConfiguration configuration =
                 parse(GOOD + "segments: {p3: {port: x-p3, interface: p3}, p2: {interface: members}}\n");
         assertEquals(
@@ -81,7 +81,7 @@ class LinksReaderTest {
                 "physical: eno3 | physical: eno2 | segments.p2.port: 'eno2' is already used by uplink.port",
                 "physical: eno3 | phisical: eno3 | links.p2.phisical: is not a known field; did you mean 'physical'?"
             })
-    void eachMistakeIsNamed(String good, String bad, String expected) {
+    void eachErrorIsReported(String good, String bad, String expected) {
         String message = String.valueOf(assertThrows(ConfigurationException.class, () -> parse(GOOD.replace(good, bad)))
                 .getMessage());
         assertTrue(message.contains(expected), message);

@@ -65,7 +65,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void answersMetricsAndHealth() throws Exception {
+    void servesMetricsAndHealth() throws Exception {
         HttpResponse<String> answer = get("/metrics");
         assertEquals(200, answer.statusCode());
         assertEquals("quorumlb_term 7.0\n", answer.body());
@@ -76,7 +76,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void readinessSaysWhyNot() throws Exception {
+    void readinessReportsReason() throws Exception {
         HttpResponse<String> answer = get("/readyz");
         assertEquals(503, answer.statusCode());
         assertEquals("not ready: no switch\n", answer.body());
@@ -86,7 +86,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void unknownPathsAndMethodsAreRefused() throws Exception {
+    void unknownPathsAndMethodsAreRejected() throws Exception {
         assertEquals(404, get("/").statusCode());
         assertEquals(404, get("/metricsandmore").statusCode());
         HttpResponse<String> post = client.send(
@@ -111,7 +111,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void metricsMayBeElsewhereAndHealthIsHere() throws Exception {
+    void deniedMetricsDoNotAffectHealth() throws Exception {
         endpoint.close();
         endpoint = HttpEndpoint.start(
                 new TreeSet<>(List.of(LOOPBACK, CONTROL)),
@@ -124,7 +124,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void aDefectIsSaidAndNotTheEnd() throws Exception {
+    void handlerExceptionReturns500AndServerContinues() throws Exception {
         metrics.set(() -> {
             throw new IllegalStateException("secret");
         });
@@ -135,7 +135,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void metricsAreMadeOnceForAllWhoAskAndHealthWaitsForNone() throws Exception {
+    void metricsAreRenderedOnceAndDoNotBlockHealth() throws Exception {
         var made = new AtomicInteger();
         var entered = new CountDownLatch(1);
         var leave = new CountDownLatch(1);
@@ -164,7 +164,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void whoDoesNotTakeTheAnswerIsCutOff() throws Exception {
+    void slowReaderIsDisconnected() throws Exception {
         byte[] large = new byte[64 << 20];
         try (var slow = HttpEndpoint.start(
                         new TreeSet<>(List.of(LOOPBACK)),
@@ -193,7 +193,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void aRequestMayComeByteByByte() throws Exception {
+    void requestMayArriveByteByByte() throws Exception {
         InetSocketAddress address = endpoint.listening().getFirst();
         try (var socket = new Socket(address.getAddress(), address.getPort())) {
             socket.setTcpNoDelay(true);
@@ -206,7 +206,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void answersOverTlsWithAndWithoutACertificateOfTheClient() throws Exception {
+    void servesTlsWithOptionalClientCertificate() throws Exception {
         X509Bundle own = new CertificateBuilder()
                 .subject("CN=node")
                 .addSanIpAddress("127.0.0.1")
@@ -249,7 +249,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void aPortInUseIsNamed() throws Exception {
+    void portInUseIsReported() throws Exception {
         int port = endpoint.listening().getFirst().getPort();
         var refused = assertThrows(IOException.class, () -> start(port));
         assertTrue(

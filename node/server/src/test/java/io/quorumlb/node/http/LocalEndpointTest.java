@@ -45,7 +45,7 @@ class LocalEndpointTest {
     }
 
     @Test
-    void theKernelSaysWhoCalls() throws IOException {
+    void peerCredentialsIdentifyCaller() throws IOException {
         Path socket = directory.resolve("run").resolve("api.sock");
         try (var _ = start(socket)) {
             long uid = ((Integer) Files.getAttribute(socket, "unix:uid")).longValue();
@@ -58,7 +58,7 @@ class LocalEndpointTest {
     }
 
     @Test
-    void aSocketThatNobodyListensOnIsReplaced() throws IOException {
+    void staleSocketIsReplaced() throws IOException {
         Path socket = directory.resolve("api.sock");
         try (var killed = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             killed.bind(UnixDomainSocketAddress.of(socket));
@@ -70,7 +70,7 @@ class LocalEndpointTest {
     }
 
     @Test
-    void whoComesWhenItIsFullIsLetGo() throws IOException {
+    void connectionOverLimitIsClosed() throws IOException {
         Path socket = directory.resolve("api.sock");
         List<SocketChannel> open = new ArrayList<>();
         try (var _ = start(socket)) {
@@ -88,7 +88,7 @@ class LocalEndpointTest {
     }
 
     @Test
-    void whatIsInUseIsLeftAlone() throws IOException {
+    void pathInUseIsNotReplaced() throws IOException {
         Path socket = directory.resolve("api.sock");
         try (var _ = start(socket)) {
             assertEquals(

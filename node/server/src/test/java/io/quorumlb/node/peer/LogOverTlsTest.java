@@ -88,7 +88,7 @@ class LogOverTlsTest {
     }
 
     @Test
-    void aRunningClusterChangesOverNodeByNodeWhileWritesGoOn() throws Exception {
+    void rollingTlsMigrationKeepsWritesAvailable() throws Exception {
         for (NodeId node : addresses.keySet()) {
             start(node, PeerTls.OFF);
         }
@@ -130,7 +130,7 @@ class LogOverTlsTest {
     }
 
     @Test
-    void theAuthorityIsReplacedWithoutARestart() throws Exception {
+    void caRotationNeedsNoRestart() throws Exception {
         TestCa next = TestCa.ofNodes(Files.createDirectories(directory.resolve("next")), List.of("n1", "n2", "n3"));
         for (NodeId node : addresses.keySet()) {
             start(node, install(node, ca, ca));
@@ -162,7 +162,7 @@ class LogOverTlsTest {
     }
 
     @Test
-    void whoSaysItIsAnotherNodeIsRefusedCountedAndNamed() throws Exception {
+    void impostorIsRejectedAndReported() throws Exception {
         start(N1, PeerTls.REQUIRE);
         start(N2, PeerTls.REQUIRE);
         commit(1);

@@ -113,7 +113,7 @@ class PeerPortsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"raft", "peer"})
-    void strangersAreRefusedCountedAndNamed(String port) throws Exception {
+    void unauthenticatedPeersAreRejectedAndReported(String port) throws Exception {
         TlsCaller.plainText(address(port));
         assertRefused(port, PeerRejectionReason.PLAIN_TEXT, "the peer uses plaintext, but this node requires TLS");
         TlsCaller.refused(address(port), ca, Optional.empty());
@@ -130,7 +130,7 @@ class PeerPortsTest {
 
     /** The other port is where it asks whether it may join. */
     @Test
-    void aNodeThatIsNoneOfTheClustersGetsNoLog() throws Exception {
+    void raftPortRejectsNonMember() throws Exception {
         TlsCaller.refused(address("raft"), ca, Optional.of("n9"));
         assertRefused(
                 "raft",
@@ -140,7 +140,7 @@ class PeerPortsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"raft", "peer"})
-    void whoEndsTheHandshakeItselfIsNoStranger(String port) throws Exception {
+    void handshakeAbortedByPeerIsNotReported(String port) throws Exception {
         TlsCaller.distrusting(address(port), ca, "n2");
         TlsCaller.plainText(address(port));
         assertRefused(port, PeerRejectionReason.PLAIN_TEXT, "the peer uses plaintext, but this node requires TLS");
@@ -155,7 +155,7 @@ class PeerPortsTest {
     }
 
     @Test
-    void aNewCertificateIsShownWithoutARestart() throws Exception {
+    void certificateRenewalNeedsNoRestart() throws Exception {
         var before = TlsCaller.shown(address("raft"), ca, "n2");
         assertEquals(before, TlsCaller.shown(address("peer"), ca, "n2"));
         install("n1-next");
@@ -173,7 +173,7 @@ class PeerPortsTest {
     }
 
     @Test
-    void aKeyThatEverybodyMayReadIsNamed() throws Exception {
+    void worldReadableKeyIsReported() throws Exception {
         Path key = directory.resolve("node.key");
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
         assertEquals(List.of(key), peers.readableSecrets());
@@ -187,7 +187,7 @@ class PeerPortsTest {
         "client, is not a node's: expected OU quorumlb-node",
         "stranger, unable to find valid certification path"
     })
-    void aCertificateThatOthersWouldRefuseIsNotUsed(String alias, String reason) {
+    void certificateThatPeersWouldRejectIsNotLoaded(String alias, String reason) {
         var settings = new PeerSettings(ca.certificate(alias), ca.key(alias), ca.certificate("ca"), PeerTls.ACCEPT);
         String said = String.valueOf(assertThrows(
                         IOException.class,

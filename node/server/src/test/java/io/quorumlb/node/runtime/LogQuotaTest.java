@@ -27,7 +27,7 @@ class LogQuotaTest {
     }
 
     @Test
-    void tenTimesTheLinesAreCutAndCountedAndOthersGoOn() {
+    void excessLinesAreSuppressedPerLogger() {
         context.addTurboFilter(new LogQuota(nanos::get));
         written.start();
         Logger loud = logger("loud");
@@ -47,7 +47,7 @@ class LogQuotaTest {
     }
 
     @Test
-    void theProductsLogHasIt() throws Exception {
+    void productionConfigurationInstallsFilter() throws Exception {
         var configurator = new JoranConfigurator();
         configurator.setContext(context);
         configurator.doConfigure(

@@ -23,7 +23,7 @@ class RemovalDetectorTest {
     }
 
     @Test
-    void whatHasHappenedMeanwhileIsSaidAsItIs() {
+    void reasonDistinguishesRemovalFromReplacement() {
         assertEquals(Optional.empty(), RemovalDetector.removalReason(cluster("mine"), N3, "mine"));
         assertEquals(
                 Optional.of("the cluster (nodes [n3]) has removed node n4"),

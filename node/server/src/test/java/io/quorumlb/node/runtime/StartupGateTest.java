@@ -25,7 +25,7 @@ class StartupGateTest {
 
     /** What is in the place of its folder is moved away meanwhile. */
     @Test
-    void aNodeWaitsUntilItsDiskCanBeWrittenAndSaysWhy() throws Exception {
+    void waitsForWritableDiskAndReportsReason() throws Exception {
         int port;
         try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = socket.getLocalPort();

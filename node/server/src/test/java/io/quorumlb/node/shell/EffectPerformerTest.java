@@ -70,7 +70,7 @@ class EffectPerformerTest {
     }
 
     @Test
-    void aDefectOfAnAdapterIsAnAnswerToo() throws InterruptedException {
+    void adapterExceptionProducesResultEvent() throws InterruptedException {
         try (EffectPerformer performer = performer(new BrokenAnnouncer(), new BrokenSwitch())) {
             performer.accept(new NodeEffect.ReadSwitch());
             assertTrue(assertInstanceOf(NodeEvent.SwitchFailed.class, next())
@@ -93,7 +93,7 @@ class EffectPerformerTest {
     }
 
     @Test
-    void whatIsSaidIsCountedByItsCode() {
+    void loggedEventsAreCountedByCode() {
         try (EffectPerformer performer = performer(new BrokenAnnouncer(), new BrokenSwitch())) {
             performer.accept(new NodeEffect.LogEvent(NodeEffect.Severity.INFO, "member-health", "one"));
             performer.accept(new NodeEffect.LogEvent(NodeEffect.Severity.WARNING, "member-health", "two"));
@@ -106,7 +106,7 @@ class EffectPerformerTest {
 
     /** Members that take probes and answer none. */
     @Test
-    void tenTimesTheProbesAreNotMadeButCounted() throws InterruptedException {
+    void probesOverLimitAreSkippedAndCounted() throws InterruptedException {
         var mayEnd = new CountDownLatch(1);
         Function<ProbeTarget, ProbeResult> silent = _ -> {
             try {

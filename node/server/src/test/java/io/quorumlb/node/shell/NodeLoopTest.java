@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class NodeLoopTest {
     /** The machine sleeps: the JVM's own clock, and all that waits by it, knows nothing of that time. */
     @Test
-    void aMachineThatSleptIsAPause() throws InterruptedException {
+    void hostSuspendCountsAsPause() throws InterruptedException {
         var slept = new AtomicLong();
         LongSupplier nanoTime = () -> System.nanoTime() + slept.get();
         BlockingQueue<NodeEffect> effects = new LinkedBlockingQueue<>();
