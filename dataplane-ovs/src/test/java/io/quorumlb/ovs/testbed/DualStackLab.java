@@ -29,7 +29,7 @@ public final class DualStackLab implements AutoCloseable {
     /** The IP protocol that the members of pool C serve: for experiments. */
     public static final int PROTOCOL = 253;
 
-    /** The clients' addresses, which are outside the node's networks. */
+    /** The clients' network, which is not one of the node's. */
     public static final int CLIENT_NETWORK = 50;
 
     private static final String PYTHON = "/usr/bin/python3";

@@ -31,8 +31,9 @@ final class MainSources {
 
     /** Does not walk the whole directory, because a parallel build changes the target directories. */
     private static List<Path> sourceRoots(Path directory) throws IOException {
-        try (Stream<Path> modules = Stream.concat(Stream.of(directory), Files.list(directory))) {
-            return modules.map(module -> module.resolve("src/main/java"))
+        try (Stream<Path> children = Files.list(directory)) {
+            return Stream.concat(Stream.of(directory), children)
+                    .map(module -> module.resolve("src/main/java"))
                     .filter(Files::isDirectory)
                     .sorted()
                     .toList();
