@@ -1,8 +1,8 @@
 package io.quorumlb.consensus.wire;
 
 import com.google.protobuf.FieldMask;
-import io.quorumlb.consensus.model.ObjectField;
-import io.quorumlb.consensus.model.Patch;
+import io.quorumlb.consensus.field.ObjectField;
+import io.quorumlb.consensus.field.Patch;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;

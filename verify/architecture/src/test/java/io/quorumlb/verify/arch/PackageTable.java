@@ -63,6 +63,7 @@ final class PackageTable {
         "node.state",
         "node.peer",
         "node.wire",
+        "consensus.field",
         "consensus.log",
         "consensus.machine",
         "consensus.monitor",
@@ -85,11 +86,13 @@ final class PackageTable {
         pure("maglev", "net");
         pure("consensus.monitor", "maglev", "net");
         pure("consensus.model", "consensus.monitor", "maglev", "net");
+        pure("consensus.field", "consensus.monitor", "consensus.model", "net");
         pure("consensus.pool", "consensus.model", "maglev", "net")
                 .with("com.github.benmanes.caffeine.cache", "com.github.benmanes.caffeine.cache.stats");
         pure("consensus.revision", "consensus.model", "consensus.pool", "maglev", "net");
         pure(
                 "consensus.machine",
+                "consensus.field",
                 "consensus.monitor",
                 "consensus.model",
                 "consensus.pool",
@@ -104,7 +107,7 @@ final class PackageTable {
                 "consensus.machine",
                 "maglev",
                 "net");
-        pure("consensus.manifest", "consensus.model", "consensus.revision", "consensus.machine", "maglev", "net");
+        pure("consensus.manifest", "consensus.field", "consensus.model", "consensus.revision", "consensus.machine", "maglev", "net");
         pure("ovs.flow", "net");
         pure("ovs.packet", "ovs.flow", "maglev", "net");
         pure("ovs.hash", "maglev", "net");
@@ -138,7 +141,7 @@ final class PackageTable {
         shell("disk");
         shell("consensus.log", "consensus.machine", "consensus.model", "consensus.pool");
         shell(
-                        "consensus.wire",
+                        "consensus.wire", "consensus.field",
                         "consensus.monitor",
                         "consensus.model",
                         "consensus.pool",

@@ -2,9 +2,9 @@ package io.quorumlb.node.api.config;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.FieldMaskUtil;
-import io.quorumlb.consensus.model.MemberFields;
-import io.quorumlb.consensus.model.ObjectField;
-import io.quorumlb.consensus.model.PoolFields;
+import io.quorumlb.consensus.field.MemberFields;
+import io.quorumlb.consensus.field.ObjectField;
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.node.api.request.RequestDefaults;
 import io.quorumlb.proto.v1.HashAlgorithm;

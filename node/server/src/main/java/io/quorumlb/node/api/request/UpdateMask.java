@@ -5,7 +5,7 @@ import com.google.protobuf.FieldMask;
 import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.FieldMaskUtil;
-import io.quorumlb.consensus.model.ObjectField;
+import io.quorumlb.consensus.field.ObjectField;
 import io.quorumlb.node.api.error.ApiErrors;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,4 +1,4 @@
-package io.quorumlb.consensus.model;
+package io.quorumlb.consensus.field;
 
 import java.util.List;
 import java.util.function.BiFunction;

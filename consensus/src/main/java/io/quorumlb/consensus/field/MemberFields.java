@@ -1,5 +1,8 @@
-package io.quorumlb.consensus.model;
+package io.quorumlb.consensus.field;
 
+import io.quorumlb.consensus.model.Labels;
+import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.Member;
 import io.quorumlb.net.MacAddress;
 import java.util.List;
 import java.util.Optional;
