@@ -68,8 +68,8 @@ final class CheckCodec {
             case MONITOR_TYPE_GRPC -> new MonitorCheck.Grpc(message.getService(), ProbeTlsCodec.fromWire(message));
             case MONITOR_TYPE_UDP ->
                 new MonitorCheck.Udp(
-                        bytes("monitor.payload", message.getPayload()),
-                        bytes("monitor.expect", message.getExpect()),
+                        WireField.parse("monitor.payload", message.getPayload().toByteArray(), ProbeBytes::of),
+                        WireField.parse("monitor.expect", message.getExpect().toByteArray(), ProbeBytes::of),
                         message.getSilenceUp() ? Silence.WEAKLY_UP : Silence.FAILURE);
             case MONITOR_TYPE_UNSPECIFIED, UNRECOGNIZED ->
                 throw WireField.unknownEnum(
@@ -97,11 +97,4 @@ final class CheckCodec {
                 tls);
     }
 
-    private static ProbeBytes bytes(String field, ByteString bytes) {
-        try {
-            return ProbeBytes.of(bytes.toByteArray());
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("%s: %s".formatted(field, e.getMessage()), e);
-        }
-    }
 }

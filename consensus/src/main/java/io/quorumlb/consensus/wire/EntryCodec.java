@@ -62,7 +62,7 @@ public final class EntryCodec {
                 entry.setSetWhenEmpty(EmptyPolicyCodec.toWire(listener, policy));
             case Command.DeleteListener(String name) -> entry.setDeleteListener(name);
             case Command.SetService set -> entry.setSetService(toWire(set));
-            case Command.BootstrapCluster found -> entry.setFoundCluster(NodesCodec.toWire(found));
+            case Command.BootstrapCluster bootstrap -> entry.setFoundCluster(NodesCodec.toWire(bootstrap));
             case Command.SetNode set -> entry.setSetNode(NodesCodec.toWire(set));
             case Command.RemoveNode(var node) -> entry.setRemoveNode(node.value());
             case Command.SetMaintenance set -> entry.setSetMaintenance(NodesCodec.toWire(set));
@@ -207,7 +207,7 @@ public final class EntryCodec {
                 yield new Command.SetLabels(
                         WireEnums.OBJECT_KIND.fromWire("set_labels.kind", set.getKind()),
                         set.getName(),
-                        MetaCodec.labels("set_labels.labels", set.getLabelsMap()));
+                        ModelCodec.labels("set_labels.labels", set.getLabelsMap()));
             }
             case HOLD_MEMBER -> TimersCodec.fromWire(entry.getHoldMember());
             case RELEASE_MEMBER ->
@@ -322,14 +322,7 @@ public final class EntryCodec {
                 .setExpectedDigest(commit.expected().hex())
                 .setReason(commit.reason())
                 .setCause(WireEnums.GENERATION_CAUSE.toWire(commit.cause()))
-                .setFooting(WireEnums.BASIS.toWire(commit.basis()));
-        if (commit.monitorTried()) {
-            message.setMonitorTried(true);
-        }
-        if (commit.handoverFrom() != 0) {
-            message.setHandoverFrom(commit.handoverFrom());
-        }
-        message.setRemembered(WireEnums.REMEMBERED.toWire(commit.remembered())).setAtMillis(commit.atMillis());
+                .setFooting(WireEnums.BASIS.toWire(commit.basis())).setMonitorTried(commit.monitorTried()).setHandoverFrom(commit.handoverFrom()).setRemembered(WireEnums.REMEMBERED.toWire(commit.remembered())).setAtMillis(commit.atMillis());
         commit.evidence().forEach(evidence -> message.addEvidence(GuardCodec.toWire(evidence)));
         return message.build();
     }

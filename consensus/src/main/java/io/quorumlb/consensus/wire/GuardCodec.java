@@ -40,31 +40,17 @@ public final class GuardCodec {
      * @param before supplies the settings that the message omits
      */
     public static PoolGuards fromWire(io.quorumlb.proto.v1.PoolGuards message, PoolGuards before) {
-        Flapping flapping = before.flapping();
+        var merged = toWire(before).toBuilder().mergeFrom(message);
         return new PoolGuards(
-                message.hasMassFailurePercent()
-                        ? WireField.number("guards.mass_failure_percent", message.getMassFailurePercent())
-                        : before.massFailure(),
-                message.hasMovedMaxPercent()
-                        ? WireField.number("guards.moved_max_percent", message.getMovedMaxPercent())
-                        : before.movedMax(),
-                message.hasPanicPercent()
-                        ? WireField.number("guards.panic_percent", message.getPanicPercent())
-                        : before.panic(),
+                WireField.number("guards.mass_failure_percent", merged.getMassFailurePercent()),
+                WireField.number("guards.moved_max_percent", merged.getMovedMaxPercent()),
+                WireField.number("guards.panic_percent", merged.getPanicPercent()),
                 new Flapping(
-                        message.hasFlapLimit()
-                                ? WireField.number("guards.flap_limit", message.getFlapLimit())
-                                : flapping.limit(),
-                        message.hasFlapReuse()
-                                ? WireField.number("guards.flap_reuse", message.getFlapReuse())
-                                : flapping.reuse(),
-                        message.hasFlapHalfLifeMillis()
-                                ? millis(message.getFlapHalfLifeMillis())
-                                : flapping.halfLife()),
-                message.hasGenerationIntervalMillis()
-                        ? millis(message.getGenerationIntervalMillis())
-                        : before.generationInterval(),
-                message.hasSettleMaxMillis() ? millis(message.getSettleMaxMillis()) : before.settleMax());
+                        WireField.number("guards.flap_limit", merged.getFlapLimit()),
+                        WireField.number("guards.flap_reuse", merged.getFlapReuse()),
+                        millis(merged.getFlapHalfLifeMillis())),
+                millis(merged.getGenerationIntervalMillis()),
+                millis(merged.getSettleMaxMillis()));
     }
 
     private static Duration millis(int unsigned) {

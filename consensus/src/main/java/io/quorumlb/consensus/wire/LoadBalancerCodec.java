@@ -44,7 +44,7 @@ public final class LoadBalancerCodec {
                 vips,
                 state("load_balancer.state", message.getState()).orElse(State.ENABLED),
                 message.getDescription(),
-                MetaCodec.fromWire("load_balancer", message.getLabelsMap(), message.getRevision()));
+                ModelCodec.meta("load_balancer", message.getLabelsMap(), message.getRevision()));
     }
 
     private static Optional<IpAddress> vip(String field, String text, IpFamily family) {

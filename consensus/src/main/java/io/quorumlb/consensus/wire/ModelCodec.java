@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.wire;
 
+import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.Listener;
@@ -80,7 +81,7 @@ public final class ModelCodec {
                 WireField.number("segment.id", message.getId()),
                 message.getName(),
                 networks,
-                MetaCodec.fromWire("segment", message.getLabelsMap(), message.getRevision()));
+                meta("segment", message.getLabelsMap(), message.getRevision()));
     }
 
     private static Optional<Segment.Network> network(
@@ -169,7 +170,7 @@ public final class ModelCodec {
                 WireEnums.AFFINITY.fromWire("listener.affinity", message.getAffinity()),
                 EmptyPolicyCodec.fromWire(message.getWhenEmpty(), message.getFallbackPool()),
                 Optional.of(message.getLoadBalancer()).filter(name -> !name.isEmpty()),
-                MetaCodec.fromWire("listener", message.getLabelsMap(), message.getRevision()));
+                meta("listener", message.getLabelsMap(), message.getRevision()));
     }
 
     /**
@@ -178,6 +179,15 @@ public final class ModelCodec {
      * @param field the field name, for the error message
      */
     public static Labels labels(String field, Map<String, String> labels) {
-        return MetaCodec.labels(field, labels);
+        return labels.isEmpty() ? Labels.NONE : WireField.parse(field, new TreeMap<>(labels), Labels::new);
+    }
+
+    /**
+     * Returns an object's labels and revision.
+     *
+     * @param object the prefix of the object's field paths, for example {@code segment}
+     */
+    static ObjectMeta meta(String object, Map<String, String> labels, long revision) {
+        return new ObjectMeta(labels(object + ".labels", labels), WireField.number(object + ".revision", revision));
     }
 }

@@ -13,9 +13,6 @@ import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.proto.v1.SnapshotRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -23,7 +20,7 @@ import java.util.TreeMap;
 
 /** Converts write metadata and the request cache. */
 public final class OriginCodec {
-    private static final int CONTENT_BYTES = 16;
+    private static final int CONTENT_DIGITS = 32;
 
     private OriginCodec() {}
 
@@ -34,12 +31,7 @@ public final class OriginCodec {
 
     /** Returns a request message's content digest, which does not depend on the order of map entries. */
     public static String content(MessageLite request) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(serializeDeterministically(request));
-            return HexFormat.of().formatHex(digest, 0, CONTENT_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return StateDigest.of(serializeDeterministically(request)).hex().substring(0, CONTENT_DIGITS);
     }
 
     private static byte[] serializeDeterministically(MessageLite message) {

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.wire;
 
+import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.consensus.revision.ReverseDelta;
@@ -13,7 +14,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 
 /** Converts the revision history. */
 final class RevisionCodec {
@@ -67,31 +67,24 @@ final class RevisionCodec {
                         part(
                                 message.getSegmentsList(),
                                 ModelCodec::fromWire,
-                                old -> old.id(),
                                 message.getMadeSegmentsList()),
-                        part(message.getPoolsList(), ModelCodec::fromWire, old -> old.id(), message.getMadePoolsList()),
+                        part(message.getPoolsList(), ModelCodec::fromWire, message.getMadePoolsList()),
                         part(
                                 message.getMembersList(),
                                 SnapshotCodec::fromWire,
-                                old -> old.id(),
                                 message.getMadeMembersList()),
                         part(
                                 message.getListenersList(),
                                 SnapshotCodec::fromWire,
-                                old -> old.id(),
                                 message.getMadeListenersList()),
                         part(
                                 message.getLoadBalancersList(),
                                 LoadBalancerCodec::fromWire,
-                                old -> old.id(),
                                 message.getMadeLoadBalancersList()),
                         new Part<>(timers, new TreeSet<>(message.getMadeTimersList()))));
     }
 
-    private static <M, T> Part<T> part(
-            List<M> messages, Function<M, T> object, ToIntFunction<T> id, List<Integer> created) {
-        SortedMap<Integer, T> old = new TreeMap<>();
-        messages.stream().map(object).forEach(one -> old.put(id.applyAsInt(one), one));
-        return new Part<>(old, new TreeSet<>(created));
+    private static <M, T extends ConfigObject> Part<T> part(List<M> messages, Function<M, T> decoder, List<Integer> created) {
+        return new Part<>(SnapshotCodec.byId("revisions", messages, decoder), new TreeSet<>(created));
     }
 }

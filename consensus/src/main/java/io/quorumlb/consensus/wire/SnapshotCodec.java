@@ -1,14 +1,13 @@
 package io.quorumlb.consensus.wire;
 
+import java.util.function.Function;
+import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.ClusterState.LastIds;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
-import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.model.SlotHashing;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
@@ -70,24 +69,12 @@ public final class SnapshotCodec {
     public static ClusterState fromWire(ClusterSnapshot message) {
         // Checked first, because the rest of a newer snapshot may mean something that this version does not know.
         int featureLevel = FeatureLevels.requireSupported(message.getFeatureLevel());
-        SortedMap<Integer, Segment> segments = new TreeMap<>();
-        message.getSegmentsList().stream()
-                .map(ModelCodec::fromWire)
-                .forEach(segment -> put(segments, "segments", segment.id(), segment));
-        SortedMap<Integer, Pool> pools = new TreeMap<>();
-        message.getPoolsList().stream().map(ModelCodec::fromWire).forEach(pool -> put(pools, "pools", pool.id(), pool));
-        SortedMap<Integer, Member> members = new TreeMap<>();
-        message.getMembersList().stream()
-                .map(SnapshotCodec::fromWire)
-                .forEach(member -> put(members, "members", member.id(), member));
-        SortedMap<Integer, Listener> listeners = new TreeMap<>();
-        message.getListenersList().stream()
-                .map(SnapshotCodec::fromWire)
-                .forEach(listener -> put(listeners, "listeners", listener.id(), listener));
-        SortedMap<Integer, LoadBalancer> loadBalancers = new TreeMap<>();
-        message.getLoadBalancersList().stream()
-                .map(LoadBalancerCodec::fromWire)
-                .forEach(loadBalancer -> put(loadBalancers, "load_balancers", loadBalancer.id(), loadBalancer));
+        var model = new Model(
+                byId("segments", message.getSegmentsList(), ModelCodec::fromWire),
+                byId("pools", message.getPoolsList(), ModelCodec::fromWire),
+                byId("members", message.getMembersList(), SnapshotCodec::fromWire),
+                byId("listeners", message.getListenersList(), SnapshotCodec::fromWire),
+                byId("load_balancers", message.getLoadBalancersList(), LoadBalancerCodec::fromWire));
         SortedMap<Integer, List<PoolGeneration>> history = new TreeMap<>();
         message.getGenerationsList()
                 .forEach(generation ->
@@ -97,7 +84,7 @@ public final class SnapshotCodec {
         message.getEmptyPoolsList().forEach(pool -> put(emptySince, "empty_pools", pool.getPoolId(), pool.getSince()));
         return new ClusterState(
                 WireField.number("snapshot.revision", message.getRevision()),
-                new Model(segments, pools, members, listeners, loadBalancers),
+                model,
                 new LastIds(
                         WireField.number("snapshot.last_segment_id", message.getLastSegmentId()),
                         WireField.number("snapshot.last_pool_id", message.getLastPoolId()),
@@ -115,6 +102,13 @@ public final class SnapshotCodec {
                 TimersCodec.fromWire(message.getTimersList()),
                 featureLevel,
                 RevisionCodec.fromWire(message.getRevisionsList()));
+    }
+
+    /** Decodes objects and indexes them by ID; rejects duplicate IDs. */
+    static <M, T extends ConfigObject> SortedMap<Integer, T> byId(String field, List<M> messages, Function<M, T> decoder) {
+        SortedMap<Integer, T> objects = new TreeMap<>();
+        messages.stream().map(decoder).forEach(object -> put(objects, field, object.id(), object));
+        return objects;
     }
 
     private static <T> void put(SortedMap<Integer, T> objects, String field, int id, T object) {

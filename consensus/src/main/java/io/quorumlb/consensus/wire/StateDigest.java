@@ -18,10 +18,10 @@ public final class StateDigest {
         return of(SnapshotCodec.toWire(state).toByteArray());
     }
 
-    /** Returns the digest of an already serialized snapshot. */
-    public static Digest of(byte[] snapshot) {
+    /** Returns the SHA-256 of an already serialized snapshot or message. */
+    public static Digest of(byte[] bytes) {
         try {
-            byte[] sum = MessageDigest.getInstance("SHA-256").digest(snapshot);
+            byte[] sum = MessageDigest.getInstance("SHA-256").digest(bytes);
             return new Digest(HexFormat.of().formatHex(sum));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java platform has SHA-256", e);

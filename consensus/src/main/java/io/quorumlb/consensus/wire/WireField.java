@@ -7,10 +7,10 @@ import java.util.function.Function;
 final class WireField {
     private WireField() {}
 
-    /** Parses a text field, and prefixes any error message with the field name. */
-    static <T> T parse(String field, String text, Function<String, T> parser) {
+    /** Converts a field's value, and prefixes any error message with the field name. */
+    static <V, T> T parse(String field, V value, Function<V, T> parser) {
         try {
-            return parser.apply(text);
+            return parser.apply(value);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("%s: %s".formatted(field, e.getMessage()), e);
         }
