@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.field;
 
-import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.net.MacAddress;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.quorumlb.consensus.field;
 
-import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.FollowedPool;
-import io.quorumlb.consensus.model.PoolGuards;
+import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,8 @@
 package io.quorumlb.consensus.machine;
 
+import io.quorumlb.consensus.field.MemberFields;
+import io.quorumlb.consensus.field.Patch;
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.FollowedPool;
@@ -9,12 +12,9 @@ import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;
-import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.HealthMonitor;

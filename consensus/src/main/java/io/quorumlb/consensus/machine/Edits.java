@@ -1,11 +1,11 @@
 package io.quorumlb.consensus.machine;
 
+import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.machine.ConfigValidator.ValidationError;
 import io.quorumlb.consensus.machine.Outcome.Done;
 import io.quorumlb.consensus.machine.Outcome.Rejected;
 import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.consensus.field.Patch;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;

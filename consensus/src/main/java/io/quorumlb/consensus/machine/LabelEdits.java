@@ -1,10 +1,10 @@
 package io.quorumlb.consensus.machine;
 
+import io.quorumlb.consensus.field.MemberFields;
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.field.MemberFields;
-import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.model.Segment;
 import java.util.Optional;
 

@@ -1,5 +1,7 @@
 package io.quorumlb.consensus.machine;
 
+import io.quorumlb.consensus.field.MemberFields;
+import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.machine.ConfigValidator.ValidationError;
 import io.quorumlb.consensus.machine.Outcome.Cause;
 import io.quorumlb.consensus.machine.Outcome.Rejected;
@@ -7,10 +9,8 @@ import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
-import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.model.Pool;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.quorumlb.consensus.machine;
 
+import io.quorumlb.consensus.field.MemberFields;
+import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.machine.Outcome.Cause;
 import io.quorumlb.consensus.machine.Outcome.Rejected;
 import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
-import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.maglev.HashAlgoVersion;

@@ -1,9 +1,9 @@
 package io.quorumlb.consensus.machine;
 
+import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.machine.Outcome.Rejected;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
-import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.monitor.HealthMonitor;

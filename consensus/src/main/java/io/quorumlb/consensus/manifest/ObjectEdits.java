@@ -1,18 +1,18 @@
 package io.quorumlb.consensus.manifest;
 
+import io.quorumlb.consensus.field.MemberFields;
+import io.quorumlb.consensus.field.ObjectField;
+import io.quorumlb.consensus.field.Patch;
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Command.CreateListener;
 import io.quorumlb.consensus.machine.Command.CreateMember;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.field.MemberFields;
-import io.quorumlb.consensus.field.ObjectField;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.ObjectMeta;
-import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.model.Segment;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.quorumlb.consensus.manifest;
 
+import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.revision.Configuration;
 import io.quorumlb.consensus.revision.MemberTimers;

@@ -1,5 +1,7 @@
 package io.quorumlb.consensus.manifest;
 
+import io.quorumlb.consensus.field.MemberFields;
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.manifest.PlannedChange.Verb;
@@ -7,11 +9,9 @@ import io.quorumlb.consensus.manifest.UndoPlan.Conflict;
 import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.revision.Configuration;
 import io.quorumlb.consensus.revision.Revision;
 import java.util.ArrayList;

@@ -96,5 +96,4 @@ final class CheckCodec {
                         message.getExpectBody()),
                 tls);
     }
-
 }

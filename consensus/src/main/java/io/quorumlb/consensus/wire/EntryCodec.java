@@ -322,7 +322,11 @@ public final class EntryCodec {
                 .setExpectedDigest(commit.expected().hex())
                 .setReason(commit.reason())
                 .setCause(WireEnums.GENERATION_CAUSE.toWire(commit.cause()))
-                .setFooting(WireEnums.BASIS.toWire(commit.basis())).setMonitorTried(commit.monitorTried()).setHandoverFrom(commit.handoverFrom()).setRemembered(WireEnums.REMEMBERED.toWire(commit.remembered())).setAtMillis(commit.atMillis());
+                .setFooting(WireEnums.BASIS.toWire(commit.basis()))
+                .setMonitorTried(commit.monitorTried())
+                .setHandoverFrom(commit.handoverFrom())
+                .setRemembered(WireEnums.REMEMBERED.toWire(commit.remembered()))
+                .setAtMillis(commit.atMillis());
         commit.evidence().forEach(evidence -> message.addEvidence(GuardCodec.toWire(evidence)));
         return message.build();
     }

@@ -1,11 +1,11 @@
 package io.quorumlb.consensus.wire;
 
 import com.google.protobuf.FieldMask;
+import io.quorumlb.consensus.field.MemberFields;
+import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.model.ObjectMeta;
-import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.wire.FieldBindings.Binding;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.MacAddress;

@@ -1,11 +1,11 @@
 package io.quorumlb.consensus.wire;
 
 import com.google.protobuf.FieldMask;
+import io.quorumlb.consensus.field.Patch;
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.ObjectMeta;
-import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.wire.FieldBindings.Binding;

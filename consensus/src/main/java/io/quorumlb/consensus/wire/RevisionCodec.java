@@ -64,19 +64,10 @@ final class RevisionCodec {
                 WireEnums.REVISION_CAUSE.fromWire("snapshot.revisions.cause", message.getCause()),
                 WireField.number("snapshot.revisions.write", message.getWrite()),
                 new ReverseDelta(
-                        part(
-                                message.getSegmentsList(),
-                                ModelCodec::fromWire,
-                                message.getMadeSegmentsList()),
+                        part(message.getSegmentsList(), ModelCodec::fromWire, message.getMadeSegmentsList()),
                         part(message.getPoolsList(), ModelCodec::fromWire, message.getMadePoolsList()),
-                        part(
-                                message.getMembersList(),
-                                SnapshotCodec::fromWire,
-                                message.getMadeMembersList()),
-                        part(
-                                message.getListenersList(),
-                                SnapshotCodec::fromWire,
-                                message.getMadeListenersList()),
+                        part(message.getMembersList(), SnapshotCodec::fromWire, message.getMadeMembersList()),
+                        part(message.getListenersList(), SnapshotCodec::fromWire, message.getMadeListenersList()),
                         part(
                                 message.getLoadBalancersList(),
                                 LoadBalancerCodec::fromWire,
@@ -84,7 +75,8 @@ final class RevisionCodec {
                         new Part<>(timers, new TreeSet<>(message.getMadeTimersList()))));
     }
 
-    private static <M, T extends ConfigObject> Part<T> part(List<M> messages, Function<M, T> decoder, List<Integer> created) {
+    private static <M, T extends ConfigObject> Part<T> part(
+            List<M> messages, Function<M, T> decoder, List<Integer> created) {
         return new Part<>(SnapshotCodec.byId("revisions", messages, decoder), new TreeSet<>(created));
     }
 }

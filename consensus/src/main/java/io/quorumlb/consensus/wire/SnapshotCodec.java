@@ -1,9 +1,8 @@
 package io.quorumlb.consensus.wire;
 
-import java.util.function.Function;
-import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.ClusterState.LastIds;
+import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
@@ -24,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** Converts the whole replicated state. */
 public final class SnapshotCodec {
@@ -105,7 +105,8 @@ public final class SnapshotCodec {
     }
 
     /** Decodes objects and indexes them by ID; rejects duplicate IDs. */
-    static <M, T extends ConfigObject> SortedMap<Integer, T> byId(String field, List<M> messages, Function<M, T> decoder) {
+    static <M, T extends ConfigObject> SortedMap<Integer, T> byId(
+            String field, List<M> messages, Function<M, T> decoder) {
         SortedMap<Integer, T> objects = new TreeMap<>();
         messages.stream().map(decoder).forEach(object -> put(objects, field, object.id(), object));
         return objects;

@@ -1,5 +1,8 @@
 package io.quorumlb.consensus.machine;
 
+import io.quorumlb.consensus.field.MemberFields;
+import io.quorumlb.consensus.field.Patch;
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.ClusterNode;
@@ -8,11 +11,8 @@ import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.LoadBalancer.State;
-import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;
-import io.quorumlb.consensus.field.Patch;
-import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.model.VotingRole;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.FieldMask;
 import com.google.protobuf.TextFormat;
+import io.quorumlb.consensus.field.MemberFields;
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.ApplyResult;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
@@ -13,8 +15,6 @@ import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.machine.RandomCommands;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.model.AdminState;
-import io.quorumlb.consensus.field.MemberFields;
-import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.proto.v1.LogEntry;
 import io.quorumlb.proto.v1.Pool;
 import java.util.List;

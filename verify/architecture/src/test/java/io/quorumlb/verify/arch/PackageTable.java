@@ -107,7 +107,14 @@ final class PackageTable {
                 "consensus.machine",
                 "maglev",
                 "net");
-        pure("consensus.manifest", "consensus.field", "consensus.model", "consensus.revision", "consensus.machine", "maglev", "net");
+        pure(
+                "consensus.manifest",
+                "consensus.field",
+                "consensus.model",
+                "consensus.revision",
+                "consensus.machine",
+                "maglev",
+                "net");
         pure("ovs.flow", "net");
         pure("ovs.packet", "ovs.flow", "maglev", "net");
         pure("ovs.hash", "maglev", "net");
@@ -141,7 +148,8 @@ final class PackageTable {
         shell("disk");
         shell("consensus.log", "consensus.machine", "consensus.model", "consensus.pool");
         shell(
-                        "consensus.wire", "consensus.field",
+                        "consensus.wire",
+                        "consensus.field",
                         "consensus.monitor",
                         "consensus.model",
                         "consensus.pool",

@@ -1,14 +1,14 @@
 package io.quorumlb.node.api.config;
 
 import com.google.protobuf.Message;
+import io.quorumlb.consensus.field.MemberFields;
+import io.quorumlb.consensus.field.Patch;
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.MemberCodec;
 import io.quorumlb.consensus.wire.ModelCodec;
