@@ -9,34 +9,38 @@ import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.wire.FieldBindings.Binding;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.proto.v1.Member.Builder;
 import io.quorumlb.proto.v1.MemberOrBuilder;
 import java.util.List;
 
 /** Converts members and member updates. Errors are reported as in {@link ModelCodec}. */
 public final class MemberCodec {
-    static final FieldBindings<Member, MemberOrBuilder, Builder> FIELDS = new FieldBindings<>(
-            MemberFields.ALL,
-            List.of(
-                    new Binding<>(MemberFields.WEIGHT, MemberCodec::weight, Builder::setWeight),
-                    new Binding<>(MemberFields.CEILING, MemberCodec::ceiling, MemberCodec::setCeiling),
-                    new Binding<>(
-                            MemberFields.ADMIN,
-                            MemberCodec::admin,
-                            (message, admin) -> message.setAdmin(WireEnums.ADMIN_STATE.toWire(admin))),
-                    new Binding<>(
-                            MemberFields.STATIC_MAC,
-                            message -> ModelCodec.staticMac("member.static_mac", message.getStaticMac()),
-                            (message, mac) -> mac.map(MacAddress::toString).ifPresent(message::setStaticMac)),
-                    new Binding<>(
-                            MemberFields.LABELS,
-                            message -> ModelCodec.labels("member.labels", message.getLabelsMap()),
-                            (message, labels) -> message.putAllLabels(labels.values()))));
+    static final FieldBindings<Member, MemberOrBuilder, io.quorumlb.proto.v1.Member.Builder> FIELDS =
+            new FieldBindings<>(
+                    MemberFields.ALL,
+                    List.of(
+                            new Binding<>(
+                                    MemberFields.WEIGHT,
+                                    MemberCodec::weight,
+                                    io.quorumlb.proto.v1.Member.Builder::setWeight),
+                            new Binding<>(MemberFields.CEILING, MemberCodec::ceiling, MemberCodec::setCeiling),
+                            new Binding<>(
+                                    MemberFields.ADMIN,
+                                    MemberCodec::admin,
+                                    (message, admin) -> message.setAdmin(WireEnums.ADMIN_STATE.toWire(admin))),
+                            new Binding<>(
+                                    MemberFields.STATIC_MAC,
+                                    message -> ModelCodec.staticMac("member.static_mac", message.getStaticMac()),
+                                    (message, mac) ->
+                                            mac.map(MacAddress::toString).ifPresent(message::setStaticMac)),
+                            new Binding<>(
+                                    MemberFields.LABELS,
+                                    message -> ModelCodec.labels("member.labels", message.getLabelsMap()),
+                                    (message, labels) -> message.putAllLabels(labels.values()))));
 
     private MemberCodec() {}
 
     static io.quorumlb.proto.v1.Member toWire(Member member, String pool, String segment) {
-        Builder message = io.quorumlb.proto.v1.Member.newBuilder()
+        var message = io.quorumlb.proto.v1.Member.newBuilder()
                 .setId(member.id())
                 .setName(member.name())
                 .setPool(pool)
@@ -75,7 +79,7 @@ public final class MemberCodec {
         return message.hasCeiling() ? WireField.number("member.ceiling", message.getCeiling()) : weight(message);
     }
 
-    private static void setCeiling(Builder message, int ceiling) {
+    private static void setCeiling(io.quorumlb.proto.v1.Member.Builder message, int ceiling) {
         if (!message.hasWeight() || ceiling != message.getWeight()) {
             message.setCeiling(ceiling);
         }

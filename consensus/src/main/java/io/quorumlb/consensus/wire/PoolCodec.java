@@ -9,7 +9,6 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.wire.FieldBindings.Binding;
-import io.quorumlb.proto.v1.Pool.Builder;
 import io.quorumlb.proto.v1.PoolOrBuilder;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +16,7 @@ import java.util.Optional;
 /** Converts pools and pool updates. Errors are reported as in {@link ModelCodec}. */
 public final class PoolCodec {
     /** A default value is left unset, so that the entry needs no higher feature level than it did before the field existed. */
-    static final FieldBindings<Pool, PoolOrBuilder, Builder> FIELDS = new FieldBindings<>(
+    static final FieldBindings<Pool, PoolOrBuilder, io.quorumlb.proto.v1.Pool.Builder> FIELDS = new FieldBindings<>(
             PoolFields.ALL,
             List.of(
                     new Binding<>(
@@ -45,7 +44,7 @@ public final class PoolCodec {
     private PoolCodec() {}
 
     static io.quorumlb.proto.v1.Pool toWire(Pool pool) {
-        Builder message = io.quorumlb.proto.v1.Pool.newBuilder()
+        var message = io.quorumlb.proto.v1.Pool.newBuilder()
                 .setId(pool.id())
                 .setName(pool.name())
                 .setAlgorithm(WireEnums.HASH_ALGORITHM.toWire(pool.algorithm()))
