@@ -34,7 +34,8 @@ class ProtocolDocsTest {
     private static List<String> tableRows() throws IOException {
         List<String> rows = new ArrayList<>();
         try (Stream<Path> pages = Files.list(PROTOCOL)) {
-            for (Path page : pages.toList()) {
+            for (Path page : Stream.concat(pages, Stream.of(Repository.path("docs/reference/limits.md")))
+                    .toList()) {
                 Files.readAllLines(page).stream()
                         .filter(line -> line.startsWith("|"))
                         .forEach(rows::add);
