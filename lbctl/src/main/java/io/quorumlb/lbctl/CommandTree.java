@@ -93,8 +93,10 @@ import io.quorumlb.lbctl.segment.SegmentShow;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.lbctl.simulate.MaglevSimulate;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -107,6 +109,13 @@ import picocli.CommandLine.Model.CommandSpec;
  * most RPCs, so only the commands named on the command line are registered.
  */
 final class CommandTree {
+    /** A heading of the top-level help, with its commands. */
+    private record Section(String heading, List<Entry> entries) {
+        Section(String heading, Entry... entries) {
+            this(heading, List.of(entries));
+        }
+    }
+
     /** A command or a group of commands. */
     private sealed interface Entry {
         String name();
@@ -116,171 +125,113 @@ final class CommandTree {
      * A runnable command.
      *
      * @param command creates the object that picocli populates
-     * @param description the help text of a command without options, or empty. Such a command skips annotation
-     *     scanning, whose first use in a process costs as much as an RPC.
+     * @param hasArguments false if the command can run without annotation scanning, whose first use in a process costs
+     *     as much as an RPC
      */
-    private record Verb(String name, Supplier<SessionCommand> command, List<String> description) implements Entry {
+    private record Verb(String name, Supplier<SessionCommand> command, boolean hasArguments) implements Entry {
         Verb(String name, Supplier<SessionCommand> command) {
-            this(name, command, List.of());
+            this(name, command, true);
+        }
+
+        static Verb withoutArguments(String name, Supplier<SessionCommand> command) {
+            return new Verb(name, command, false);
         }
     }
 
     /**
      * A group of commands for one kind of object.
      *
-     * @param description the help text
+     * @param verbs evaluated only if the group is used, because linking a constructor reference loads its class
      */
-    private record Noun(String name, String description, List<Verb> verbs) implements Entry {
-        Noun(String name, String description, Verb... verbs) {
-            this(name, description, List.of(verbs));
-        }
-    }
+    private record Noun(String name, String description, Supplier<List<Verb>> verbs) implements Entry {}
 
     private static final String HELP = "help";
 
-    private static final List<Entry> ENTRIES = List.of(
-            new Verb("status", StatusCommand::new, StatusCommand.DESCRIPTION),
-            new Noun(
-                    "cluster",
-                    "Inspect and manage the cluster.",
-                    new Verb("status", ClusterStatus::new, ClusterStatus.DESCRIPTION),
-                    new Verb("slot-function", ClusterSlotFunction::new),
-                    new Verb("nodes", ClusterNodes::new),
-                    new Verb("leader", ClusterLeader::new),
-                    new Verb("recover", ClusterRecover::new),
-                    new Verb("transfer-leader", ClusterTransferLeader::new)),
-            new Noun(
-                    "pool",
-                    "Manage pools and their slot tables.",
-                    new Verb("list", PoolList::new),
-                    new Verb("slots", PoolSlots::new),
-                    new Verb("create", PoolCreate::new),
-                    new Verb("wait", PoolWait::new),
-                    new Verb("plan", PoolPlan::new),
-                    new Verb("guards", PoolGuardsCommand::new),
-                    new Verb("override", PoolOverride::new),
-                    new Verb("min-eligible", PoolMinEligible::new),
-                    new Verb("compact", PoolCompact::new),
-                    new Verb("delete", PoolDelete::new),
-                    new Verb("show", PoolShow::new),
-                    new Verb("set", PoolSet::new),
-                    new Verb("history", PoolHistory::new),
-                    new Verb("diff", PoolDiff::new),
-                    new Verb("rollback", PoolRollback::new),
-                    new Verb("upgrade", PoolUpgrade::new)),
-            new Noun(
-                    "monitor",
-                    "Manage health monitors.",
-                    new Verb("list", MonitorList::new),
-                    new Verb("show", MonitorShow::new),
-                    new Verb("set", MonitorSet::new)),
-            new Noun(
-                    "member",
-                    "Manage pool members (backend servers).",
-                    new Verb("list", MemberList::new),
-                    new Verb("stats", MemberStats::new),
-                    new Verb("drain", MemberDrain::new),
-                    new Verb("enable", MemberEnable::new),
-                    new Verb("weight", MemberWeight::new),
-                    new Verb("ramp", MemberRamp::new),
-                    new Verb("set-mac", MemberSetMac::new),
-                    new Verb("create", MemberCreate::new),
-                    new Verb("replace", MemberReplace::new),
-                    new Verb("delete", MemberDelete::new),
-                    new Verb("show", MemberShow::new),
-                    new Verb("set", MemberSet::new),
-                    new Verb("explain", MemberExplain::new),
-                    new Verb("hold", MemberHoldCommand::new),
-                    new Verb("release", MemberRelease::new)),
-            new Noun(
-                    "segment",
-                    "Manage segments (member networks).",
-                    new Verb("list", SegmentList::new),
-                    new Verb("create", SegmentCreate::new),
-                    new Verb("delete", SegmentDelete::new),
-                    new Verb("show", SegmentShow::new),
-                    new Verb("set", SegmentSet::new)),
-            new Noun(
-                    "listener",
-                    "Manage listeners (VIP, protocol and port).",
-                    new Verb("list", ListenerList::new),
-                    new Verb("stats", ListenerStats::new),
-                    new Verb("create", ListenerCreate::new),
-                    new Verb("when-empty", ListenerWhenEmpty::new),
-                    new Verb("delete", ListenerDelete::new),
-                    new Verb("show", ListenerShow::new),
-                    new Verb("set", ListenerSet::new)),
-            new Noun(
-                    "lb",
-                    "Manage load balancers (named groups of VIPs).",
-                    new Verb("list", LbList::new),
-                    new Verb("show", LbShow::new),
-                    new Verb("create", LbCreate::new),
-                    new Verb("set", LbSet::new),
-                    new Verb("delete", LbDelete::new)),
-            new Noun(
-                    "node",
-                    "Manage cluster nodes.",
-                    new Verb("list", ClusterNodes::new),
-                    new Verb("add", NodeAdd::new),
-                    new Verb("remove", NodeRemove::new),
-                    new Verb("replace", NodeReplace::new),
-                    new Verb("promote", NodeSetRole.Promote::new),
-                    new Verb("demote", NodeSetRole.Demote::new),
-                    new Verb("maintenance", NodeMaintenanceCommand::new),
-                    new Verb("drops", NodeDrops::new)),
-            new Verb("trace", Trace::new),
-            new Verb("apply", Apply::new),
-            new Verb("diff", Diff::new),
-            new Verb("export", Export::new),
-            new Verb("backup", Backup::new),
-            new Verb("schema", Schema::new),
-            new Noun("neigh", "Inspect ARP/ND neighbours.", new Verb("list", NeighbourList::new)),
-            new Noun("maglev", "Analyse slot tables offline.", new Verb("simulate", MaglevSimulate::new)),
-            new Verb("history", History::new),
-            new Verb("undo", Undo::new),
-            new Verb("audit", Audit::new),
-            new Noun(
-                    "config",
-                    "Manage saved cluster connections.",
-                    new Verb("set-context", ConfigSetContext::new),
-                    new Verb("use-context", ConfigUseContext::new),
-                    new Verb("list", ConfigList::new),
-                    new Verb("show", ConfigShow::new),
-                    new Verb("delete-context", ConfigDeleteContext::new)),
-            new Noun(
-                    "ca",
-                    "Manage the CA and issue certificates.",
-                    new Verb("init", CaInit::new),
-                    new Verb("issue", CaIssue::new),
-                    new Verb("renew", CaRenew::new),
-                    new Verb("request", CaRequest::new)),
-            new Noun(
-                    "dev",
-                    "Inject faults into an 'lbnode dev' cluster.",
-                    new Verb("fail", DevFail::new),
-                    new Verb("freeze", DevFreeze::new),
-                    new Verb("heal", DevHeal::new),
-                    new Verb("faults", DevFaults::new)),
-            new Verb("doctor", Doctor::new),
-            new Verb("events", Events::new),
-            new Verb("watch", Watch::new),
-            new Verb("completion", () -> new Completion(Lbctl::fullCommandLine)));
+    private static final List<Section> SECTIONS = List.of(new Section("Status and troubleshooting", Verb.withoutArguments("status", StatusCommand::new), new Verb("doctor", Doctor::new), new Verb("trace", Trace::new), new Verb("events", Events::new), new Verb("watch", Watch::new), new Noun("neigh", "Inspect ARP/ND neighbours.", CommandTree::neigh)),
+new Section("Load balancing", new Noun("lb", "Manage load balancers (named groups of VIPs).", CommandTree::lb), new Noun("listener", "Manage listeners (VIP, protocol and port).", CommandTree::listener), new Noun("pool", "Manage pools and their slot tables.", CommandTree::pool), new Noun("member", "Manage pool members (backend servers).", CommandTree::member), new Noun("monitor", "Manage health monitors.", CommandTree::monitor), new Noun("segment", "Manage segments (member networks).", CommandTree::segment)),
+new Section("Manifests", new Verb("apply", Apply::new), new Verb("diff", Diff::new), new Verb("export", Export::new), new Verb("schema", Schema::new)),
+new Section("History", new Verb("history", History::new), new Verb("undo", Undo::new), new Verb("audit", Audit::new)),
+new Section("Cluster administration", new Noun("cluster", "Inspect and manage the cluster.", CommandTree::cluster), new Noun("node", "Manage cluster nodes.", CommandTree::node), new Verb("backup", Backup::new), new Noun("ca", "Manage the CA and issue certificates.", CommandTree::ca)),
+new Section("Other", new Noun("config", "Manage saved cluster connections.", CommandTree::config), new Verb("completion", Completion::new), new Noun("maglev", "Analyse slot tables offline.", CommandTree::maglev), new Noun("dev", "Inject faults into an 'lbnode dev' cluster.", CommandTree::dev)));
+
+    private static final List<Entry> ENTRIES =
+            SECTIONS.stream().flatMap(section -> section.entries().stream()).toList();
 
     private CommandTree() {}
 
+private static List<Verb> neigh() {
+return List.of(new Verb("list", NeighbourList::new));
+}
+
+private static List<Verb> lb() {
+return List.of(new Verb("list", LbList::new), new Verb("show", LbShow::new), new Verb("create", LbCreate::new), new Verb("set", LbSet::new), new Verb("delete", LbDelete::new));
+}
+
+private static List<Verb> listener() {
+return List.of(new Verb("list", ListenerList::new), new Verb("show", ListenerShow::new), new Verb("create", ListenerCreate::new), new Verb("set", ListenerSet::new), new Verb("delete", ListenerDelete::new), new Verb("when-empty", ListenerWhenEmpty::new), new Verb("stats", ListenerStats::new));
+}
+
+private static List<Verb> pool() {
+return List.of(new Verb("list", PoolList::new), new Verb("show", PoolShow::new), new Verb("create", PoolCreate::new), new Verb("set", PoolSet::new), new Verb("delete", PoolDelete::new), new Verb("slots", PoolSlots::new), new Verb("plan", PoolPlan::new), new Verb("wait", PoolWait::new), new Verb("guards", PoolGuardsCommand::new), new Verb("override", PoolOverride::new), new Verb("min-eligible", PoolMinEligible::new), new Verb("history", PoolHistory::new), new Verb("diff", PoolDiff::new), new Verb("rollback", PoolRollback::new), new Verb("compact", PoolCompact::new), new Verb("upgrade", PoolUpgrade::new));
+}
+
+private static List<Verb> member() {
+return List.of(new Verb("list", MemberList::new), new Verb("show", MemberShow::new), new Verb("create", MemberCreate::new), new Verb("set", MemberSet::new), new Verb("delete", MemberDelete::new), new Verb("drain", MemberDrain::new), new Verb("enable", MemberEnable::new), new Verb("weight", MemberWeight::new), new Verb("ramp", MemberRamp::new), new Verb("hold", MemberHoldCommand::new), new Verb("release", MemberRelease::new), new Verb("replace", MemberReplace::new), new Verb("set-mac", MemberSetMac::new), new Verb("explain", MemberExplain::new), new Verb("stats", MemberStats::new));
+}
+
+private static List<Verb> monitor() {
+return List.of(new Verb("list", MonitorList::new), new Verb("show", MonitorShow::new), new Verb("set", MonitorSet::new));
+}
+
+private static List<Verb> segment() {
+return List.of(new Verb("list", SegmentList::new), new Verb("show", SegmentShow::new), new Verb("create", SegmentCreate::new), new Verb("set", SegmentSet::new), new Verb("delete", SegmentDelete::new));
+}
+
+private static List<Verb> cluster() {
+return List.of(Verb.withoutArguments("status", ClusterStatus::new), new Verb("nodes", ClusterNodes::new), new Verb("leader", ClusterLeader::new), new Verb("transfer-leader", ClusterTransferLeader::new), new Verb("slot-function", ClusterSlotFunction::new), new Verb("recover", ClusterRecover::new));
+}
+
+private static List<Verb> node() {
+return List.of(new Verb("list", ClusterNodes::new), new Verb("add", NodeAdd::new), new Verb("remove", NodeRemove::new), new Verb("replace", NodeReplace::new), new Verb("promote", NodeSetRole.Promote::new), new Verb("demote", NodeSetRole.Demote::new), new Verb("maintenance", NodeMaintenanceCommand::new), new Verb("drops", NodeDrops::new));
+}
+
+private static List<Verb> ca() {
+return List.of(new Verb("init", CaInit::new), new Verb("issue", CaIssue::new), new Verb("renew", CaRenew::new), new Verb("request", CaRequest::new));
+}
+
+private static List<Verb> config() {
+return List.of(new Verb("list", ConfigList::new), new Verb("show", ConfigShow::new), new Verb("set-context", ConfigSetContext::new), new Verb("use-context", ConfigUseContext::new), new Verb("delete-context", ConfigDeleteContext::new));
+}
+
+private static List<Verb> maglev() {
+return List.of(new Verb("simulate", MaglevSimulate::new));
+}
+
+private static List<Verb> dev() {
+return List.of(new Verb("fail", DevFail::new), new Verb("freeze", DevFreeze::new), new Verb("heal", DevHeal::new), new Verb("faults", DevFaults::new));
+}
+
+
+    /** Returns the names of the top-level commands under each heading of the help. */
+    static SequencedMap<String, List<String>> sections() {
+        SequencedMap<String, List<String>> names = new LinkedHashMap<>();
+        SECTIONS.forEach(section -> names.put(
+                section.heading(), section.entries().stream().map(Entry::name).toList()));
+        return names;
+    }
+
     /** Returns true if any argument is the name of a top-level command. */
-    static boolean containsCommand(String... line) {
-        SortedSet<String> words = new TreeSet<>(List.of(line));
-        return ENTRIES.stream().anyMatch(word -> words.contains(word.name()));
+    static boolean containsCommand(String... arguments) {
+        SortedSet<String> words = new TreeSet<>(List.of(arguments));
+        return ENTRIES.stream().anyMatch(entry -> words.contains(entry.name()));
     }
 
     /**
      * Rewrites 'help member list' and 'member help list' to 'member list --help'. Drops the help option after an
      * unknown command, so that the error lists the valid commands.
      */
-    static String[] rewriteHelpCommand(String... line) {
-        List<String> words = new ArrayList<>(List.of(line));
+    static String[] rewriteHelpCommand(String... arguments) {
+        List<String> words = new ArrayList<>(List.of(arguments));
         int nouns = words.isEmpty() || noun(words.getFirst()).isEmpty() ? 0 : 1;
         if (words.size() > nouns && words.get(nouns).equals(HELP)) {
             words.remove(nouns);
@@ -298,60 +249,54 @@ final class CommandTree {
         }
         Optional<Noun> noun = noun(words.getFirst());
         return noun.isEmpty()
-                ? ENTRIES.stream().noneMatch(word -> word.name().equals(words.getFirst()))
+                ? !containsCommand(words.getFirst())
                 : words.size() > 1
                         && !words.get(1).startsWith("-")
-                        && noun.get().verbs().stream()
-                                .noneMatch(verb -> verb.name().equals(words.get(1)));
+                        && noun.get().verbs().get().stream().noneMatch(verb -> verb.name().equals(words.get(1)));
     }
 
     private static Optional<Noun> noun(String name) {
         return ENTRIES.stream()
-                .filter(word -> word.name().equals(name))
+                .filter(entry -> entry.name().equals(name))
                 .filter(Noun.class::isInstance)
                 .map(Noun.class::cast)
                 .findFirst();
     }
 
-    /** Registers all commands. */
+    /** Registers all commands, with their help texts. */
     static void addAll(CommandLine root) {
-        add(root, _ -> true);
+        add(root, _ -> true, _ -> true);
     }
 
     /** Registers only the commands named in the arguments. */
-    static void addNamed(CommandLine root, String... line) {
-        add(root, new TreeSet<>(List.of(line))::contains);
+    static void addNamed(CommandLine root, String... arguments) {
+        add(root, new TreeSet<>(List.of(arguments))::contains, Verb::hasArguments);
     }
 
-    private static void add(CommandLine root, Predicate<String> named) {
-        for (Entry word : ENTRIES) {
-            if (named.test(word.name())) {
-                switch (word) {
-                    case Verb verb -> add(root, verb);
-                    case Noun noun -> root.addSubcommand(noun.name(), line(noun, named));
+    private static void add(CommandLine root, Predicate<String> named, Predicate<Verb> scanned) {
+        for (Entry entry : ENTRIES) {
+            if (named.test(entry.name())) {
+                switch (entry) {
+                    case Verb verb -> add(root, verb, scanned);
+                    case Noun noun -> root.addSubcommand(noun.name(), group(noun, named, scanned));
                 }
             }
         }
     }
 
-    private static CommandLine line(Noun noun, Predicate<String> named) {
+    private static CommandLine group(Noun noun, Predicate<String> named, Predicate<Verb> scanned) {
         CommandSpec spec = CommandSpec.create().name(noun.name());
         spec.usageMessage().description(noun.description());
-        CommandLine line = new CommandLine(spec);
-        // Without a verb the arguments are either invalid or a help request. Both need the full list.
-        boolean all = noun.verbs().stream().map(Verb::name).noneMatch(named);
-        noun.verbs().stream().filter(verb -> all || named.test(verb.name())).forEach(verb -> add(line, verb));
-        return line;
+        CommandLine group = new CommandLine(spec);
+        List<Verb> verbs = noun.verbs().get();
+        // Without a verb the arguments are invalid or incomplete, and the user needs the full list.
+        boolean all = verbs.stream().map(Verb::name).noneMatch(named);
+        verbs.stream().filter(verb -> all || named.test(verb.name())).forEach(verb -> add(group, verb, scanned));
+        return group;
     }
 
-    private static void add(CommandLine line, Verb verb) {
+    private static void add(CommandLine parent, Verb verb, Predicate<Verb> scanned) {
         SessionCommand command = verb.command().get();
-        if (verb.description().isEmpty()) {
-            line.addSubcommand(verb.name(), command);
-        } else {
-            CommandSpec spec = CommandSpec.wrapWithoutInspection(command);
-            spec.usageMessage().description(verb.description().toArray(String[]::new));
-            line.addSubcommand(verb.name(), spec);
-        }
+        parent.addSubcommand(verb.name(), scanned.test(verb) ? command : CommandSpec.wrapWithoutInspection(command));
     }
 }

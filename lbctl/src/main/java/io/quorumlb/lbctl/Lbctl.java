@@ -23,25 +23,17 @@ import picocli.CommandLine.ParseResult;
 
 /** The entry point of the quorumlb command-line client. */
 final class Lbctl {
-    private static final int HELP_WIDTH = 100;
-
     private Lbctl() {}
 
     /**
      * Returns the root command without subcommands. Like the {@linkplain GlobalOptions#specs() global options}, it
      * avoids annotations.
      */
-    private static CommandLine line(GlobalOptions options) {
-        CommandSpec line = CommandSpec.create().name("lbctl").versionProvider(new Version());
+    static CommandLine root(GlobalOptions options) {
+        CommandSpec line = CommandSpec.create().name("lbctl");
         line.usageMessage()
                 .description("Inspect and manage a quorumlb cluster through any of its nodes.")
-                .footer("%nRun 'lbctl COMMAND --help' for more information on a command.%n")
-                .exitCodeListHeading("%nExit status:%n")
-                .exitCodeList(UsageMessageSpec.keyValuesMap(
-                        "0:success, or the condition is true",
-                        "1:failure: not converged, rejected, or not verified in time",
-                        "2:unknown: no response, too few nodes reporting, or the outcome of a write is unknown",
-                        "64:usage error"));
+                .footer("# Check every service", "lbctl status", "# Take a member out of service", "lbctl member drain web/be1", "# Preview a manifest, then apply it", "lbctl diff -f site.yaml", "lbctl apply -f site.yaml");
         options.specs().forEach(line::addOption);
         line.addOption(OptionSpec.builder("-V", "--version")
                 .type(boolean.class)
@@ -64,7 +56,11 @@ final class Lbctl {
      * @return the exit status: 0 success, 1 failure, 2 unknown, 64 usage error
      */
     static int run(String[] args, Console console) {
-        int status = runOnce(CommandTree.rewriteHelpCommand(args), console);
+        if (args.length == 3 && args[0].equals(Completer.COMMAND)) {
+Completer.run(args[1], args[2], console);
+return (console.flush() ? ExitCode.SUCCESS : ExitCode.UNKNOWN).status();
+}
+int status = runOnce(CommandTree.rewriteHelpCommand(args), console);
         if (console.flush()) {
             return status;
         }
@@ -88,9 +84,9 @@ final class Lbctl {
 
     /** Returns the command line with all commands registered, for inspection. */
     static CommandLine fullCommandLine() {
-        CommandLine line = line(new GlobalOptions());
+        CommandLine line = root(new GlobalOptions());
         CommandTree.addAll(line);
-        return line;
+return line;
     }
 
     private static int execute(
@@ -99,26 +95,29 @@ final class Lbctl {
             Consumer<CommandLine> registration,
             ToIntFunction<ParameterException> usageErrorHandler) {
         var options = new GlobalOptions();
-        CommandLine line = line(options);
+        CommandLine line = root(options);
         registration.accept(line);
         var session = new Session(options, console);
-        return line.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8))
-                .setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8))
+        return line.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 // A --reason may start with @.
                 .setExpandAtFiles(false)
-                .setUsageHelpWidth(HELP_WIDTH)
+                
                 .setParameterExceptionHandler((failure, _) -> usageErrorHandler.applyAsInt(failure))
                 .setExecutionStrategy(parsed -> execute(parsed, session, console))
                 .execute(args);
     }
 
     private static int execute(ParseResult parsed, Session session, Console console) {
-        Integer helpStatus = CommandLine.executeHelpRequest(parsed);
-        if (helpStatus != null) {
-            return helpStatus;
-        }
         CommandLine last = parsed.asCommandLineList().getLast();
+if (parsed.asCommandLineList().stream().anyMatch(CommandLine::isUsageHelpRequested)) {
+console.out().print(HelpText.of(last.getCommandSpec()));
+return ExitCode.SUCCESS.status();
+}
+if (parsed.isVersionHelpRequested()) {
+console.out().println("lbctl " + version());
+return ExitCode.SUCCESS.status();
+}
         if (!(last.getCommand() instanceof SessionCommand command)) {
             throw new ParameterException(last, "missing command");
         }
@@ -140,15 +139,8 @@ final class Lbctl {
         return ExitCode.USAGE.status();
     }
 
-    /** Reads the version from the jar manifest. */
-    static final class Version implements IVersionProvider {
-        @Override
-        public String[] getVersion() {
-            return new String[] {
-                "lbctl "
-                        + Optional.ofNullable(Lbctl.class.getPackage().getImplementationVersion())
-                                .orElse("development")
-            };
-        }
-    }
+    /** Returns the version from the jar manifest. */
+private static String version() {
+return Optional.ofNullable(Lbctl.class.getPackage().getImplementationVersion()).orElse("development");
+}
 }

@@ -139,7 +139,7 @@ class GuardCommandsTest {
         CommandResult.at(node, "pool override web --guard held-down-flapping").endsWith(ExitCode.SUCCESS);
         CommandResult ran =
                 CommandResult.at(node, "pool override web --guard dog").endsWith(ExitCode.USAGE);
-        assertTrue(ran.err().contains("none of"), ran.err());
+        assertTrue(ran.err().contains("is not one of"), ran.err());
     }
 
     @Test

@@ -11,7 +11,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 
 /** Prints the current leader. */
-@Command(description = "Show the current leader. Exits with 2 if no leader is known.")
+@Command(description = "Show the current leader. Exits with 2 if no leader is known.", footer = "lbctl cluster leader")
 public final class ClusterLeader implements SessionCommand {
     @Override
     public ExitCode run(Session session) {

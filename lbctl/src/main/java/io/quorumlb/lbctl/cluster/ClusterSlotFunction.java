@@ -12,10 +12,10 @@ import picocli.CommandLine.Parameters;
 /** Sets the hash function that maps TCP connections to slots. */
 @Command(
         description = "Set the hash that maps TCP connections to slots. All nodes switch at once. Most established"
-                + " connections move to another member and break.")
+                + " connections move to another member and break.", footer = "lbctl cluster slot-function dp-hash")
 public final class ClusterSlotFunction implements SessionCommand {
     @Parameters(
-            paramLabel = "FUNCTION",
+            paramLabel = "multipath|dp-hash",
             description =
                     "multipath: works everywhere and uses one datapath flow per connection. dp-hash: uses at most one"
                             + " per listener slot; rejected unless every node has verified it on its switch.")

@@ -7,13 +7,11 @@ import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.GetClusterStatusRequest;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.NodeStatus;
-import java.util.List;
+import picocli.CommandLine.Command;
 
 /** Shows every node's report and whether the cluster has converged. */
+@Command(description = {"Show all nodes and whether the cluster has converged."}, footer = {"# Check that all nodes forward identically", "lbctl cluster status", "# Include fingerprints, peers and all digests", "lbctl cluster status -o wide"})
 public final class ClusterStatus implements SessionCommand {
-    /** The help text. */
-    public static final List<String> DESCRIPTION = List.of("Show all nodes and whether the cluster has converged.");
-
     @Override
     public ExitCode run(Session session) {
         var request = GetClusterStatusRequest.getDefaultInstance();

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 /** Lists the MAC addresses that a node uses for members and next hops. */
 @Command(
         description =
-                "List the MAC addresses of members and next hops. Shows the responding node's table; select the node with --endpoints.")
+                "List the MAC addresses of members and next hops. Shows the responding node's table; select the node with --endpoints.", footer = {"# Show the neighbours of one node", "lbctl neigh list --endpoints 192.0.2.12:7403"})
 public final class NeighbourList implements SessionCommand {
     @Override
     public ExitCode run(Session session) {

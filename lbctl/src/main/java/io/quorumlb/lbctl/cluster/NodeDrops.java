@@ -17,7 +17,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 
 /** Shows the drop counters of the switches. */
-@Command(description = "Show dropped packets by cause, in total and per node.")
+@Command(description = "Show dropped packets by cause, in total and per node.", footer = "lbctl node drops")
 public final class NodeDrops implements SessionCommand {
     @Override
     public ExitCode run(Session session) {

@@ -12,7 +12,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 
 /** Lists the contexts. */
-@Command(description = "List contexts. The current context is marked with *.")
+@Command(description = "List contexts. The current context is marked with *.", footer = "lbctl config list")
 public final class ConfigList implements SessionCommand {
     @Override
     public ExitCode run(Session session) {

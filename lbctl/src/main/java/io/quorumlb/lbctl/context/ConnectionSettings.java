@@ -24,7 +24,7 @@ public record ConnectionSettings(SortedMap<String, String> values) {
     public static final String TOKEN_FILE = "token-file";
 
     /** All keys. */
-    static final List<String> KEYS = List.of(ENDPOINTS, TLS_CA, TLS_CERT, TLS_KEY, TLS_SERVER_NAME, TOKEN_FILE);
+    public static final List<String> KEYS = List.of(ENDPOINTS, TLS_CA, TLS_CERT, TLS_KEY, TLS_SERVER_NAME, TOKEN_FILE);
 
     /** The keys whose values are file paths. */
     private static final List<String> FILES = List.of(TLS_CA, TLS_CERT, TLS_KEY, TOKEN_FILE);

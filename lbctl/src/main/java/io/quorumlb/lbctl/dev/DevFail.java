@@ -20,11 +20,11 @@ import picocli.CommandLine.Parameters;
             "  link NODE                       the node is partitioned from its peers",
             "  switch NODE                     the switch stops responding",
             "NODE is a node ID or 'leader'. To pause a node, use 'lbctl dev freeze'."
-        })
+        }, footer = {"# Fail a member's health checks", "lbctl dev fail web/be1", "# Stop the leader", "lbctl dev fail node leader"})
 public final class DevFail implements SessionCommand {
     @Parameters(
             arity = "1..2",
-            paramLabel = "[KIND] NAME",
+            paramLabel = "[KIND] POOL/MEMBER|POOL|NODE",
             description = "Target of the fault, for example web/be1 or switch n2.")
     private List<String> arguments = List.of();
 

@@ -7,7 +7,7 @@ import io.quorumlb.proto.v1.ListFaultsRequest;
 import picocli.CommandLine.Command;
 
 /** Lists the injected faults. */
-@Command(description = "List injected faults.")
+@Command(description = "List injected faults.", footer = "lbctl dev faults")
 public final class DevFaults implements SessionCommand {
     @Override
     public ExitCode run(Session session) {

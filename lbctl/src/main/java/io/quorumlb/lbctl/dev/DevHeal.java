@@ -10,11 +10,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Clears injected faults. */
-@Command(description = "Clear injected faults.")
+@Command(description = "Clear injected faults.", footer = {"# Clear all faults", "lbctl dev heal", "# Clear one fault", "lbctl dev heal web/be1"})
 public final class DevHeal implements SessionCommand {
     @Parameters(
             arity = "0..2",
-            paramLabel = "[KIND] NAME",
+            paramLabel = "[KIND] POOL/MEMBER|POOL|NODE",
             description = "Target to heal, for example web/be1 or n2. Default: all.")
     private List<String> arguments = List.of();
 

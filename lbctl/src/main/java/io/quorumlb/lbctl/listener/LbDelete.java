@@ -10,9 +10,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Deletes a load balancer without listeners. */
-@Command(description = "Delete a load balancer. It must have no listeners.")
+@Command(description = "Delete a load balancer. It must have no listeners.", footer = "lbctl lb delete shop")
 public final class LbDelete implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Load balancer name.")
+    @Parameters(paramLabel = "LB", description = "Load balancer name.")
     private String name = "";
 
     @Mixin

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists the load balancers. */
-@Command(description = "List load balancers.")
+@Command(description = "List load balancers.", footer = "lbctl lb list")
 public final class LbList implements SessionCommand {
     @Mixin
     private final SelectorOption options = new SelectorOption();

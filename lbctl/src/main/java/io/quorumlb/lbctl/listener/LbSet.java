@@ -18,16 +18,16 @@ import picocli.CommandLine.Parameters;
 /** Updates a load balancer in one revision. */
 @Command(
         description =
-                "Update a load balancer. Sets the state, description and labels in one revision. Omitted options keep their current values.")
+                "Update a load balancer. Sets the state, description and labels in one revision. Omitted options keep their current values.", footer = {"# Withdraw the VIPs", "lbctl lb set shop --state disabled"})
 public final class LbSet implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Load balancer name.")
+    @Parameters(paramLabel = "LB", description = "Load balancer name.")
     private String name = "";
 
     @Option(
             names = "--state",
-            paramLabel = "STATE",
+            paramLabel = "enabled|disabled",
             description =
-                    "State: enabled or disabled. The VIPs of a disabled load balancer are withdrawn, but packets that still arrive are forwarded.")
+                    "Administrative state. The VIPs of a disabled load balancer are withdrawn, but packets that still arrive are forwarded.")
     private Optional<String> state = Optional.empty();
 
     @Option(names = "--description", paramLabel = "TEXT", description = "Description, at most 255 characters.")

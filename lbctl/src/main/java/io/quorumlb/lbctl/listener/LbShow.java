@@ -9,9 +9,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Shows all fields of a load balancer. */
-@Command(description = "Show a load balancer's configuration.")
+@Command(description = "Show a load balancer's configuration.", footer = "lbctl lb show shop")
 public final class LbShow implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Load balancer name.")
+    @Parameters(paramLabel = "LB", description = "Load balancer name.")
     private String name = "";
 
     @Override

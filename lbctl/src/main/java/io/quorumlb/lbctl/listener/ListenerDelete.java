@@ -10,9 +10,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Deletes a listener. */
-@Command(description = "Delete a listener.")
+@Command(description = "Delete a listener.", footer = "lbctl listener delete web-http")
 public final class ListenerDelete implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Listener name.")
+    @Parameters(paramLabel = "LISTENER", description = "Listener name.")
     private String name = "";
 
     @Mixin

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists the listeners. */
-@Command(description = "List listeners.")
+@Command(description = "List listeners.", footer = "lbctl listener list")
 public final class ListenerList implements SessionCommand {
     @Mixin
     private final SelectorOption options = new SelectorOption();

@@ -18,9 +18,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         description =
                 "Update a listener. Sets the pool, hash fields, affinity, when-empty policy and labels in one revision."
-                        + " Omitted options keep their current values.")
+                        + " Omitted options keep their current values.", footer = {"# Switch a listener to another pool", "lbctl listener set web-http --pool web-green"})
 public final class ListenerSet implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Listener name.")
+    @Parameters(paramLabel = "LISTENER", description = "Listener name.")
     private String name = "";
 
     @Option(names = "--pool", paramLabel = "POOL", description = "Pool that serves the listener.")

@@ -9,9 +9,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Shows all fields of a listener. */
-@Command(description = "Show a listener's configuration.")
+@Command(description = "Show a listener's configuration.", footer = "lbctl listener show web-http")
 public final class ListenerShow implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Listener name.")
+    @Parameters(paramLabel = "LISTENER", description = "Listener name.")
     private String name = "";
 
     @Override

@@ -23,10 +23,10 @@ import picocli.CommandLine.Parameters;
         description = {
             "Show traffic counters per listener. Counts packets and bytes in both directions, in total and per node.",
             "Each packet passes one node, so the total is the cluster's traffic. Counters are up to three seconds old."
-        })
+        }, footer = {"# Show packets and rates", "lbctl listener stats", "# Include the VIP and bytes", "lbctl listener stats web-http -o wide"})
 public final class ListenerStats implements SessionCommand {
     @Parameters(
-            paramLabel = "NAME",
+            paramLabel = "LISTENER",
             arity = "0..1",
             description = "Show only this listener. Default: all listeners and VIPs.")
     private String name = "";

@@ -6,16 +6,14 @@ import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.ListServicesRequest;
 import io.quorumlb.proto.v1.ListServicesResponse;
 import io.quorumlb.proto.v1.ServiceState;
-import java.util.List;
+import picocli.CommandLine.Command;
 
 /** Shows the health of every service. */
-public final class StatusCommand implements SessionCommand {
-    /** The help text. */
-    public static final List<String> DESCRIPTION = List.of(
+@Command(description = {
             "Show the health of every service.",
             "Exits with 0 if all listeners are serving, even with a node in maintenance, and with 1 if any is"
-                    + " degraded or down. For the nodes, run 'lbctl cluster status'.");
-
+                    + " degraded or down. For the nodes, run 'lbctl cluster status'."}, footer = {"# Check every service", "lbctl status", "# Refresh the output until Ctrl-C", "lbctl status --watch"})
+public final class StatusCommand implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
         var request = ListServicesRequest.getDefaultInstance();

@@ -7,7 +7,7 @@ import io.quorumlb.lbctl.session.SessionCommand;
 import picocli.CommandLine.Command;
 
 /** Prints the JSON Schema of manifests. */
-@Command(description = "Print the JSON Schema of manifests, for editors.")
+@Command(description = "Print the JSON Schema of manifests, for editors.", footer = "lbctl schema > site.schema.json")
 public final class Schema implements SessionCommand {
     @Override
     public ExitCode run(Session session) {

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Deletes a member. */
-@Command(description = "Delete a member.")
+@Command(description = "Delete a member.", footer = "lbctl member delete web/be1")
 public final class MemberDelete implements SessionCommand {
     @Mixin
     private final MemberWriteOptions member = new MemberWriteOptions();

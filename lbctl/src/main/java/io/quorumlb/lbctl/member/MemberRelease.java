@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Ends a hold early. */
-@Command(description = "End a member's hold early. Health checks apply again.")
+@Command(description = "End a member's hold early. Health checks apply again.", footer = "lbctl member release web/be1")
 public final class MemberRelease implements SessionCommand {
     @Mixin
     private final MemberWriteOptions member = new MemberWriteOptions();

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** Updates a member in one revision. */
 @Command(
         description =
-                "Update a member. Sets the weight, MAC address and labels in one revision. Omitted options keep their current values.")
+                "Update a member. Sets the weight, MAC address and labels in one revision. Omitted options keep their current values.", footer = "lbctl member set web/be1 --weight 50 --label rack=7")
 public final class MemberSet implements SessionCommand {
     private static final String NONE = "none";
 

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Shows all fields of a member and each node's observation of it. */
-@Command(description = "Show a member's configuration and health.")
+@Command(description = "Show a member's configuration and health.", footer = "lbctl member show web/be1")
 public final class MemberShow implements SessionCommand {
     @SuppressWarnings("NullAway.Init") // required, so picocli sets it before the command runs
     @Parameters(

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** Shows the traffic counters of members. */
 @Command(
         description =
-                "Show traffic counters per member. Counts packets and bytes in both directions for each listener, in total and per node.")
+                "Show traffic counters per member. Counts packets and bytes in both directions for each listener, in total and per node.", footer = {"# Show packets and rates", "lbctl member stats web", "# Include addresses and bytes", "lbctl member stats web -o wide"})
 public final class MemberStats implements SessionCommand {
     @Parameters(paramLabel = "POOL", arity = "0..1", description = "Show only the members of this pool.")
     private String pool = "";

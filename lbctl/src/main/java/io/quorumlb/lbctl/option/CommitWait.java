@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 public final class CommitWait {
     @Option(
             names = "--wait",
-            paramLabel = "LEVEL",
+            paramLabel = "none|committed",
             description =
                     "Wait level: none or committed. They are equivalent, because a write always responds after its commit.")
     private Optional<WaitLevel> level = Optional.empty();

@@ -20,8 +20,8 @@ final class HttpCheckOptions {
 
     @Option(
             names = "--method",
-            paramLabel = "METHOD",
-            description = "Request method: get, head, options or post (HTTP and HTTPS). Default: get.")
+            paramLabel = "get|head|options|post",
+            description = "Request method (HTTP and HTTPS). Default: get.")
     private Optional<String> method = Optional.empty();
 
     @Option(

@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 public final class InstallWaitOption {
     @Option(
             names = "--wait",
-            paramLabel = "LEVEL",
+            paramLabel = "none|committed|installed|serving",
             description = "Wait level: none, committed, installed (every reachable node has verified the change in its"
                     + " switch) or serving (the member also receives traffic). none equals committed.")
     private Optional<WaitLevel> level = Optional.empty();

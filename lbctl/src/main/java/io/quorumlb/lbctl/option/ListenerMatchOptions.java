@@ -21,8 +21,8 @@ public final class ListenerMatchOptions {
 
     @Option(
             names = "--protocol",
-            paramLabel = "PROTOCOL",
-            description = "Protocol: tcp, udp, or any for all IP packets to the VIP. Default: tcp.")
+            paramLabel = "tcp|udp|any",
+            description = "IP protocol; any matches all IP packets to the VIP. Default: tcp.")
     private String protocol = "tcp";
 
     @Option(

@@ -11,21 +11,21 @@ import picocli.CommandLine.Option;
 public final class ListenerOptions {
     @Option(
             names = "--hash",
-            paramLabel = "FIELDS",
+            paramLabel = "five-tuple|source-address|addresses",
             description = "Packet fields that select the member: five-tuple, source-address or addresses (source and"
                     + " destination). Default: five-tuple.")
     private Optional<String> hash = Optional.empty();
 
     @Option(
             names = "--affinity",
-            paramLabel = "MODE",
+            paramLabel = "slot|remembered",
             description = "UDP flow affinity: slot, or remembered, which pins each flow to its member until it is idle"
                     + " for a minute (for QUIC, WireGuard and games). Default: slot.")
     private Optional<String> affinity = Optional.empty();
 
     @Option(
             names = "--when-empty",
-            paramLabel = "POLICY",
+            paramLabel = "drop|reject|fail-open|withdraw|pool=NAME",
             description = "Action while the pool has no eligible members. " + EmptyPolicyText.HELP + " Default: drop.")
     private Optional<String> whenEmpty = Optional.empty();
 

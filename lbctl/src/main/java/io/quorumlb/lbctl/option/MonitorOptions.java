@@ -23,8 +23,8 @@ public final class MonitorOptions {
 
     @Option(
             names = "--monitor",
-            paramLabel = "TYPE",
-            description = "Probe type: http, https, tcp, tls, grpc or udp. Default: http.")
+            paramLabel = "http|https|tcp|tls|grpc|udp",
+            description = "Probe type. Default: http.")
     private Optional<String> type = Optional.empty();
 
     @Mixin

@@ -17,7 +17,7 @@ final class ProbeTlsOptions {
 
     @Option(
             names = "--probe-tls",
-            paramLabel = "TRUST",
+            paramLabel = "system|authority|any|off",
             description = "Certificates to trust: system (each node's trust store), authority (--probe-ca) or any."
                     + " off selects plain text and applies only to grpc. Default: off for grpc, otherwise system.")
     private Optional<String> trust = Optional.empty();

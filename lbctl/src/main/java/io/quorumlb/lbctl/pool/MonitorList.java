@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists the health monitors. */
-@Command(description = "List health monitors. Each pool has one.")
+@Command(description = "List health monitors. Each pool has one.", footer = "lbctl monitor list")
 public final class MonitorList implements SessionCommand {
     @Mixin
     private final SelectorOption options = new SelectorOption();

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Shows all fields of a pool's health monitor. */
-@Command(description = "Show a pool's health monitor.")
+@Command(description = "Show a pool's health monitor.", footer = "lbctl monitor show web")
 public final class MonitorShow implements SessionCommand {
     @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";

@@ -16,9 +16,9 @@ import picocli.CommandLine.Parameters;
 /** Removes deleted members from the base of a pool's slot table. */
 @Command(
         description = "Remove deleted members from a pool's slot table. This moves slots of other members,"
-                + " so preview it with --dry-run.")
+                + " so preview it with --dry-run.", footer = {"# Preview the slot movement", "lbctl pool compact web --dry-run"})
 public final class PoolCompact implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Pool name.")
+    @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String name = "";
 
     @Option(names = "--dry-run", description = "Show how many slots would move, without changing anything.")

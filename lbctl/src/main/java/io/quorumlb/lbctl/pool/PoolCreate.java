@@ -23,12 +23,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Creates a pool. */
-@Command(description = "Create a pool.")
+@Command(description = "Create a pool.", footer = {"# Create a pool with an HTTP health check", "lbctl pool create web --path /health", "# Create a pool with a TCP health check every 2 seconds", "lbctl pool create db --monitor tcp --interval 2s", "# Serve port 8443 of the same members, with its own health check", "lbctl pool create web-tls --follow web --port 8443 --monitor tls"})
 public final class PoolCreate implements SessionCommand {
     @Parameters(paramLabel = "NAME", description = "Pool name: 1..63 characters from A-Z, a-z, 0-9, '.', '_' and '-'.")
     private String name = "";
 
-    @Option(names = "--algorithm", paramLabel = "N", description = "Slot table algorithm version, 1 or 2. Default: 2.")
+    @Option(names = "--algorithm", paramLabel = "1|2", description = "Slot table algorithm version, 1 or 2. Default: 2.")
     private String algorithm = "2";
 
     @Option(

@@ -10,9 +10,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Deletes a pool. */
-@Command(description = "Delete a pool.")
+@Command(description = "Delete a pool.", footer = "lbctl pool delete web")
 public final class PoolDelete implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Pool name.")
+    @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String name = "";
 
     @Mixin

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Compares two generations of a pool. */
-@Command(description = "Compare two generations of a pool. Exits with 1 if any slot moved.")
+@Command(description = "Compare two generations of a pool. Exits with 1 if any slot moved.", footer = {"# Compare generation 7 with the current generation", "lbctl pool diff web 7"})
 public final class PoolDiff implements SessionCommand {
     private static final int BAR_MAX = 30;
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 /** Lists the generations of a pool. */
 @Command(
         description = "List a pool's generations, newest first. Shows when the responding node applied each retained"
-                + " generation, and why. -o wide adds digests and the observations behind each generation.")
+                + " generation, and why. -o wide adds digests and the observations behind each generation.", footer = {"# Show the last five generations", "lbctl pool history web --limit 5"})
 public final class PoolHistory implements SessionCommand {
     @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";

@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists the pools. */
-@Command(description = "List pools.")
+@Command(description = "List pools.", footer = "lbctl pool list")
 public final class PoolList implements SessionCommand {
     @Mixin
     private final SelectorOption options = new SelectorOption();

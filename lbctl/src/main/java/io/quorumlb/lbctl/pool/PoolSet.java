@@ -20,9 +20,9 @@ import picocli.CommandLine.Parameters;
 /** Updates a pool in one revision. */
 @Command(
         description =
-                "Update a pool. Sets the linked pool, monitor, guards, min-eligible and labels in one revision. Omitted options keep their current values.")
+                "Update a pool. Sets the linked pool, monitor, guards, min-eligible and labels in one revision. Omitted options keep their current values.", footer = {"# Change two settings in one revision", "lbctl pool set web --min-eligible 2 --panic 30%%", "# Replace a label", "lbctl pool set web --label team=shop --unlabel owner"})
 public final class PoolSet implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Pool name.")
+    @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String name = "";
 
     @Option(

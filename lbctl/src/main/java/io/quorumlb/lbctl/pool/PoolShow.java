@@ -9,9 +9,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Shows all fields of a pool. */
-@Command(description = "Show a pool's configuration.")
+@Command(description = "Show a pool's configuration.", footer = "lbctl pool show web")
 public final class PoolShow implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Pool name.")
+    @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String name = "";
 
     @Override

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Shows the slot table of a pool's current generation. */
-@Command(description = "Show a pool's current slot table.")
+@Command(description = "Show a pool's current slot table.", footer = "lbctl pool slots web")
 public final class PoolSlots implements SessionCommand {
     @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";

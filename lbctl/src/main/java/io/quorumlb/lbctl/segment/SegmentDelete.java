@@ -10,9 +10,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Deletes a segment. */
-@Command(description = "Delete a segment.")
+@Command(description = "Delete a segment.", footer = "lbctl segment delete rack1")
 public final class SegmentDelete implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Segment name.")
+    @Parameters(paramLabel = "SEGMENT", description = "Segment name.")
     private String name = "";
 
     @Mixin

@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists the segments. */
-@Command(description = "List segments.")
+@Command(description = "List segments.", footer = "lbctl segment list")
 public final class SegmentList implements SessionCommand {
     @Mixin
     private final SelectorOption options = new SelectorOption();

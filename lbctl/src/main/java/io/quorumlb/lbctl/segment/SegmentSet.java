@@ -19,11 +19,11 @@ import picocli.CommandLine.Parameters;
 /** Updates a segment in one revision. */
 @Command(
         description =
-                "Update a segment. Sets the address families, gateways and labels in one revision. Omitted options keep their current values.")
+                "Update a segment. Sets the address families, gateways and labels in one revision. Omitted options keep their current values.", footer = {"# Add IPv6 to an IPv4 segment", "lbctl segment set rack1 --prefix6 fd00:20::/64 --gateway n1=fd00:20::251"})
 public final class SegmentSet implements SessionCommand {
     private static final String NONE = "none";
 
-    @Parameters(paramLabel = "NAME", description = "Segment name.")
+    @Parameters(paramLabel = "SEGMENT", description = "Segment name.")
     private String name = "";
 
     @Option(

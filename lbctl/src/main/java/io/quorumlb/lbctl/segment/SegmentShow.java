@@ -9,9 +9,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Shows all fields of a segment. */
-@Command(description = "Show a segment's configuration.")
+@Command(description = "Show a segment's configuration.", footer = "lbctl segment show rack1")
 public final class SegmentShow implements SessionCommand {
-    @Parameters(paramLabel = "NAME", description = "Segment name.")
+    @Parameters(paramLabel = "SEGMENT", description = "Segment name.")
     private String name = "";
 
     @Override

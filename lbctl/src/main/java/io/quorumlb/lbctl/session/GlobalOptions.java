@@ -92,7 +92,7 @@ public final class GlobalOptions {
                 text(
                         context,
                         "--context",
-                        "NAME",
+                        "CONTEXT",
                         "Saved connection to use (see 'lbctl config'). Default: LBCTL_CONTEXT, then the current context."),
                 text(
                         tlsCa,
@@ -126,7 +126,7 @@ public final class GlobalOptions {
                 option(output, OutputFormat.class, "-o", "--output")
                         .paramLabel("FORMAT")
                         .description(
-                                "Output format: table, wide (adds labels, revision and ID), json (proto3 JSON of the response) or yaml. Default: table.")
+                                "Output format: table, wide (all columns, not truncated), json (proto3 JSON of the response) or yaml. Default: table.")
                         .build(),
                 option(watch, boolean.class, "--watch")
                         .description("Refresh the output in place until Ctrl-C. Read-only commands on a terminal only.")

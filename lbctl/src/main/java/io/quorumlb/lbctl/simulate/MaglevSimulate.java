@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
             "Simulate slot tables and member failures. Does not contact a cluster.",
             "",
             "Compares both algorithm versions, to help choose a version and a slot count."
-        })
+        }, footer = {"# Simulate 20 members in 4096 slots", "lbctl maglev simulate --members 20 --slots 4096", "# Simulate weighted members", "lbctl maglev simulate 10.20.0.2:8080=3 10.20.0.3:8080=1"})
 public final class MaglevSimulate implements SessionCommand {
     private static final int PAIRS_MAX = 2000;
 
@@ -67,7 +67,7 @@ public final class MaglevSimulate implements SessionCommand {
 
     @Option(
             names = "--picture",
-            paramLabel = "N",
+            paramLabel = "1|2|none",
             description = "Algorithm version whose slot map is drawn: 1, 2 or none. Default: 2.")
     private String picture = "2";
 

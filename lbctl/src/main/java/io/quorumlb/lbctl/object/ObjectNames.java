@@ -1,0 +1,86 @@
+package io.quorumlb.lbctl.object;
+
+import io.quorumlb.proto.v1.ClusterNode;
+import io.quorumlb.proto.v1.ListListenersRequest;
+import io.quorumlb.proto.v1.ListListenersResponse;
+import io.quorumlb.proto.v1.ListLoadBalancersRequest;
+import io.quorumlb.proto.v1.ListLoadBalancersResponse;
+import io.quorumlb.proto.v1.ListMembersRequest;
+import io.quorumlb.proto.v1.ListMembersResponse;
+import io.quorumlb.proto.v1.ListNodesRequest;
+import io.quorumlb.proto.v1.ListPoolsRequest;
+import io.quorumlb.proto.v1.ListPoolsResponse;
+import io.quorumlb.proto.v1.ListSegmentsRequest;
+import io.quorumlb.proto.v1.ListSegmentsResponse;
+import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.LoadBalancer;
+import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.Segment;
+import io.quorumlb.lbctl.session.PagedList;
+import io.quorumlb.lbctl.session.Session;
+import java.util.List;
+import java.util.function.Function;
+
+/** Looks up the names of existing objects, for shell completion. */
+public final class ObjectNames {
+    private ObjectNames() {}
+
+    /**
+     * Returns the names that an argument accepts; empty if its label does not denote existing objects.
+     *
+     * @param label the argument's {@code paramLabel}
+     * @param typed the text so far. A member completes in two steps, so that only one pool's members are fetched.
+     * @throws io.quorumlb.lbctl.run.CommandFailure if the names cannot be fetched
+     */
+    public static List<String> of(String label, String typed, Session session) {
+        return switch (label) {
+            case "POOL" -> pools(session);
+            case "POOL/MEMBER" ->
+                typed.indexOf('/') > 0
+                        ? members(session, typed.substring(0, typed.indexOf('/')))
+                        : names(pools(session), pool -> pool + "/");
+            case "LISTENER" -> listeners(session);
+            case "LB" -> loadBalancers(session);
+            case "SEGMENT" -> segments(session);
+            case "NODE" -> names(
+                    session.query(stub -> stub.listNodes(ListNodesRequest.getDefaultInstance())).getNodesList(),
+                    ClusterNode::getId);
+            case "CONTEXT" -> List.copyOf(session.contexts().byName().keySet());
+            default -> List.of();
+        };
+    }
+
+    private static List<String> members(Session session, String pool) {
+        var request = ListMembersRequest.newBuilder().setPool(pool);
+        var pages = PagedList.of((stub, token) -> stub.listMembers(request.setPageToken(token).build()), ListMembersResponse::getNextPageToken);
+        return names(session.read(pages).getMembersList(), status -> pool + "/" + status.getMember().getName());
+    }
+
+    private static List<String> pools(Session session) {
+        var request = ListPoolsRequest.newBuilder();
+        var pages = PagedList.of((stub, token) -> stub.listPools(request.setPageToken(token).build()), ListPoolsResponse::getNextPageToken);
+        return names(session.read(pages).getPoolsList(), Pool::getName);
+    }
+
+    private static List<String> listeners(Session session) {
+        var request = ListListenersRequest.newBuilder();
+        var pages = PagedList.of((stub, token) -> stub.listListeners(request.setPageToken(token).build()), ListListenersResponse::getNextPageToken);
+        return names(session.read(pages).getListenersList(), Listener::getName);
+    }
+
+    private static List<String> loadBalancers(Session session) {
+        var request = ListLoadBalancersRequest.newBuilder();
+        var pages = PagedList.of((stub, token) -> stub.listLoadBalancers(request.setPageToken(token).build()), ListLoadBalancersResponse::getNextPageToken);
+        return names(session.read(pages).getLoadBalancersList(), LoadBalancer::getName);
+    }
+
+    private static List<String> segments(Session session) {
+        var request = ListSegmentsRequest.newBuilder();
+        var pages = PagedList.of((stub, token) -> stub.listSegments(request.setPageToken(token).build()), ListSegmentsResponse::getNextPageToken);
+        return names(session.read(pages).getSegmentsList(), Segment::getName);
+    }
+
+    private static <T> List<String> names(List<T> objects, Function<T, String> name) {
+        return objects.stream().map(name).toList();
+    }
+}
