@@ -1,5 +1,10 @@
 package io.quorumlb.lbctl;
 
+import io.quorumlb.lbctl.listener.ListenerType;
+import io.quorumlb.lbctl.listener.LoadBalancerType;
+import io.quorumlb.lbctl.pool.HealthMonitorType;
+import io.quorumlb.lbctl.pool.PoolType;
+import io.quorumlb.lbctl.segment.SegmentType;
 import io.quorumlb.lbctl.ca.CaInit;
 import io.quorumlb.lbctl.ca.CaIssue;
 import io.quorumlb.lbctl.ca.CaRenew;
@@ -30,14 +35,10 @@ import io.quorumlb.lbctl.history.Undo;
 import io.quorumlb.lbctl.history.Watch;
 import io.quorumlb.lbctl.listener.LbCreate;
 import io.quorumlb.lbctl.listener.LbDelete;
-import io.quorumlb.lbctl.listener.LbList;
 import io.quorumlb.lbctl.listener.LbSet;
-import io.quorumlb.lbctl.listener.LbShow;
 import io.quorumlb.lbctl.listener.ListenerCreate;
 import io.quorumlb.lbctl.listener.ListenerDelete;
-import io.quorumlb.lbctl.listener.ListenerList;
 import io.quorumlb.lbctl.listener.ListenerSet;
-import io.quorumlb.lbctl.listener.ListenerShow;
 import io.quorumlb.lbctl.listener.ListenerStats;
 import io.quorumlb.lbctl.listener.ListenerWhenEmpty;
 import io.quorumlb.lbctl.listener.StatusCommand;
@@ -66,30 +67,24 @@ import io.quorumlb.lbctl.node.NodeMaintenanceCommand;
 import io.quorumlb.lbctl.node.NodeRemove;
 import io.quorumlb.lbctl.node.NodeReplace;
 import io.quorumlb.lbctl.node.NodeSetRole;
-import io.quorumlb.lbctl.pool.MonitorList;
 import io.quorumlb.lbctl.pool.MonitorSet;
-import io.quorumlb.lbctl.pool.MonitorShow;
 import io.quorumlb.lbctl.pool.PoolCompact;
 import io.quorumlb.lbctl.pool.PoolCreate;
 import io.quorumlb.lbctl.pool.PoolDelete;
 import io.quorumlb.lbctl.pool.PoolDiff;
 import io.quorumlb.lbctl.pool.PoolGuardsCommand;
 import io.quorumlb.lbctl.pool.PoolHistory;
-import io.quorumlb.lbctl.pool.PoolList;
 import io.quorumlb.lbctl.pool.PoolMinEligible;
 import io.quorumlb.lbctl.pool.PoolOverride;
 import io.quorumlb.lbctl.pool.PoolPlan;
 import io.quorumlb.lbctl.pool.PoolRollback;
 import io.quorumlb.lbctl.pool.PoolSet;
-import io.quorumlb.lbctl.pool.PoolShow;
 import io.quorumlb.lbctl.pool.PoolSlots;
 import io.quorumlb.lbctl.pool.PoolUpgrade;
 import io.quorumlb.lbctl.pool.PoolWait;
 import io.quorumlb.lbctl.segment.SegmentCreate;
 import io.quorumlb.lbctl.segment.SegmentDelete;
-import io.quorumlb.lbctl.segment.SegmentList;
 import io.quorumlb.lbctl.segment.SegmentSet;
-import io.quorumlb.lbctl.segment.SegmentShow;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.lbctl.simulate.MaglevSimulate;
 import java.util.ArrayList;
@@ -164,15 +159,15 @@ return List.of(new Verb("list", NeighbourList::new));
 }
 
 private static List<Verb> lb() {
-return List.of(new Verb("list", LbList::new), new Verb("show", LbShow::new), new Verb("create", LbCreate::new), new Verb("set", LbSet::new), new Verb("delete", LbDelete::new));
+return List.of(new Verb("list", new LoadBalancerType()::listCommand), new Verb("show", new LoadBalancerType()::showCommand), new Verb("create", LbCreate::new), new Verb("set", LbSet::new), new Verb("delete", LbDelete::new));
 }
 
 private static List<Verb> listener() {
-return List.of(new Verb("list", ListenerList::new), new Verb("show", ListenerShow::new), new Verb("create", ListenerCreate::new), new Verb("set", ListenerSet::new), new Verb("delete", ListenerDelete::new), new Verb("when-empty", ListenerWhenEmpty::new), new Verb("stats", ListenerStats::new));
+return List.of(new Verb("list", new ListenerType()::listCommand), new Verb("show", new ListenerType()::showCommand), new Verb("create", ListenerCreate::new), new Verb("set", ListenerSet::new), new Verb("delete", ListenerDelete::new), new Verb("when-empty", ListenerWhenEmpty::new), new Verb("stats", ListenerStats::new));
 }
 
 private static List<Verb> pool() {
-return List.of(new Verb("list", PoolList::new), new Verb("show", PoolShow::new), new Verb("create", PoolCreate::new), new Verb("set", PoolSet::new), new Verb("delete", PoolDelete::new), new Verb("slots", PoolSlots::new), new Verb("plan", PoolPlan::new), new Verb("wait", PoolWait::new), new Verb("guards", PoolGuardsCommand::new), new Verb("override", PoolOverride::new), new Verb("min-eligible", PoolMinEligible::new), new Verb("history", PoolHistory::new), new Verb("diff", PoolDiff::new), new Verb("rollback", PoolRollback::new), new Verb("compact", PoolCompact::new), new Verb("upgrade", PoolUpgrade::new));
+return List.of(new Verb("list", new PoolType()::listCommand), new Verb("show", new PoolType()::showCommand), new Verb("create", PoolCreate::new), new Verb("set", PoolSet::new), new Verb("delete", PoolDelete::new), new Verb("slots", PoolSlots::new), new Verb("plan", PoolPlan::new), new Verb("wait", PoolWait::new), new Verb("guards", PoolGuardsCommand::new), new Verb("override", PoolOverride::new), new Verb("min-eligible", PoolMinEligible::new), new Verb("history", PoolHistory::new), new Verb("diff", PoolDiff::new), new Verb("rollback", PoolRollback::new), new Verb("compact", PoolCompact::new), new Verb("upgrade", PoolUpgrade::new));
 }
 
 private static List<Verb> member() {
@@ -180,11 +175,11 @@ return List.of(new Verb("list", MemberList::new), new Verb("show", MemberShow::n
 }
 
 private static List<Verb> monitor() {
-return List.of(new Verb("list", MonitorList::new), new Verb("show", MonitorShow::new), new Verb("set", MonitorSet::new));
+return List.of(new Verb("list", new HealthMonitorType()::listCommand), new Verb("show", new HealthMonitorType()::showCommand), new Verb("set", MonitorSet::new));
 }
 
 private static List<Verb> segment() {
-return List.of(new Verb("list", SegmentList::new), new Verb("show", SegmentShow::new), new Verb("create", SegmentCreate::new), new Verb("set", SegmentSet::new), new Verb("delete", SegmentDelete::new));
+return List.of(new Verb("list", new SegmentType()::listCommand), new Verb("show", new SegmentType()::showCommand), new Verb("create", SegmentCreate::new), new Verb("set", SegmentSet::new), new Verb("delete", SegmentDelete::new));
 }
 
 private static List<Verb> cluster() {

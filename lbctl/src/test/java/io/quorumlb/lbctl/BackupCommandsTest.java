@@ -68,7 +68,12 @@ class BackupCommandsTest {
         return ByteString.copyFrom(bytes.toByteArray());
     }
 
-    private void answers(ClusterSnapshot state, String caveat) throws IOException {
+    /** Returns a complete backup in one response. */
+static BackupResponse response() throws IOException {
+return BackupResponse.newBuilder().setClusterId("shop").setAnsweredBy("n2").setDigest(BackupFile.digest(STATE.toByteArray())).setPart(compressed(STATE)).build();
+}
+
+private void answers(ClusterSnapshot state, String caveat) throws IOException {
         ByteString content = compressed(state);
         BackupResponse head = BackupResponse.newBuilder()
                 .setAnsweredBy("n2")

@@ -30,12 +30,14 @@ record CommandResult(int status, String out, String err) {
     }
 
     static CommandResult with(Map<String, String> environment, Console.Colour colour, String line) {
+return of(environment, colour, List.of(line.split(" ")).stream().filter(word -> !word.isEmpty()).toArray(String[]::new));
+}
+
+static CommandResult of(Map<String, String> environment, Console.Colour colour, String... arguments) {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
         int status = Lbctl.run(
-                List.of(line.split(" ")).stream()
-                        .filter(word -> !word.isEmpty())
-                        .toArray(String[]::new),
+                arguments,
                 new Console(
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),

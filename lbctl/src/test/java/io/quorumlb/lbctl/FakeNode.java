@@ -173,7 +173,13 @@ final class FakeNode implements AutoCloseable {
         return this;
     }
 
-    FakeNode answers(String method, Message response) {
+    /** Discards all scripted responses. */
+FakeNode reset() {
+answers.clear();
+return this;
+}
+
+FakeNode answers(String method, Message response) {
         return prepare(method, new Answer.Response(response));
     }
 

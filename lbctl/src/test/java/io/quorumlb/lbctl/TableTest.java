@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl;
 
+import io.quorumlb.lbctl.output.Page;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -23,12 +24,28 @@ class TableTest {
         table.row(Cell.of("b"), Cell.of(1_234_567), Cell.of("all of it"));
         assertEquals(
                 List.of("NAME           COUNT  DETAIL", "a-long-name        7  -", "b            1234567  all of it"),
-                table.lines(PLAIN));
+                table.lines(PLAIN, Page.Width.NORMAL));
     }
 
     @Test
-    void emptyTableIsItsHeading() {
-        assertEquals(List.of("NAME  COUNT"), new Table("NAME", ">COUNT").lines(PLAIN));
+void defaultFormOmitsWideColumnsTruncatesTextAndShowsNotes() {
+Table table = new Table("NAME", ">ID", "TEXT").wideOnly("ID").truncate("TEXT");
+table.row(Cell.of("a"), Cell.of(7), Cell.of("x".repeat(200)));
+table.note("a: see ID", Cell.Tone.WARNING);
+assertEquals(List.of("NAME  TEXT", "a     " + "x".repeat(91) + "...", "a: see ID"), table.lines(PLAIN, Page.Width.NORMAL));
+assertEquals(List.of("NAME  ID  TEXT", "a      7  " + "x".repeat(200)), table.lines(PLAIN, Page.Width.WIDE));
+}
+
+@Test
+void namesAreNeverTruncated() {
+Table table = new Table("NAME", "TEXT").truncate("TEXT");
+table.row(Cell.of("n".repeat(120)), Cell.of("x".repeat(200)));
+assertEquals("n".repeat(120) + "  xxxxxxxxx...", table.lines(PLAIN, Page.Width.NORMAL).getLast());
+}
+
+@Test
+void emptyTableIsItsHeading() {
+        assertEquals(List.of("NAME  COUNT"), new Table("NAME", ">COUNT").lines(PLAIN, Page.Width.NORMAL));
     }
 
     @Test

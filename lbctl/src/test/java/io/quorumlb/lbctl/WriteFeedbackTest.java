@@ -44,7 +44,7 @@ class WriteFeedbackTest {
                         "ListAuditRecords",
                         ListAuditRecordsResponse.newBuilder().addRecords(record).build())) {
             String out =
-                    CommandResult.at(node, "audit").endsWith(ExitCode.SUCCESS).out();
+                    CommandResult.at(node, "audit -o wide").endsWith(ExitCode.SUCCESS).out();
             assertTrue(out.contains("node n3: maintenance off -> on"), out);
             assertFalse(out.contains("235"), out);
         }

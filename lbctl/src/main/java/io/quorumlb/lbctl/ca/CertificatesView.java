@@ -66,7 +66,7 @@ record CertificatesView(Map<Path, X509Certificate> byFile) implements View<Struc
 
     @Override
     public void show(Struct response, Page page) {
-        var table = new Table("FILE", "FOR", "CALLED", "GOOD UNTIL");
+        var table = new Table("FILE", "FOR", "CALLED", "GOOD UNTIL").truncate("CALLED");
         byFile.forEach((file, certificate) -> table.row(
                 Cell.of(file.toString()),
                 Cell.of(holder(certificate)),

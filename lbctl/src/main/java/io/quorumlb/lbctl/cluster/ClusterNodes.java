@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** Lists the nodes. */
 @Command(
         description =
-                "List nodes, or show one node and its problems. Shows role, term, Raft log index, switch, routes,"
+                "List nodes, or show one node and its problems. Shows role, switch, routes,"
                         + " report age and certificate expiry (UTC). Exits with 1 if a node outside maintenance is unreachable.", footer = {"# List all nodes", "lbctl node list", "# Show node n2 with all columns", "lbctl cluster nodes n2 -o wide"})
 public final class ClusterNodes implements SessionCommand {
     @Parameters(arity = "0..1", paramLabel = "NODE", description = "Show only this node.")
@@ -34,7 +34,7 @@ public final class ClusterNodes implements SessionCommand {
         var request = GetClusterStatusRequest.getDefaultInstance();
         var status = session.show(
                 stub -> stub.getClusterStatus(request),
-                (response, page) -> page.table(NodeTable.withCertificates(response.getNodesList())));
+                (response, page) -> page.table(NodeTable.withCertificates(response.getNodesList(), page.width())));
         return status.getNodesList().stream().allMatch(node -> node.getReachable() || node.hasMaintenance());
     }
 
@@ -46,7 +46,7 @@ public final class ClusterNodes implements SessionCommand {
     }
 
     private static void view(GetNodeStatusResponse response, Page page) {
-        page.table(NodeTable.withCertificates(List.of(response.getStatus())));
+        page.table(NodeTable.withCertificates(List.of(response.getStatus()), page.width()));
         response.getStatus()
                 .getReport()
                 .getProblemsList()

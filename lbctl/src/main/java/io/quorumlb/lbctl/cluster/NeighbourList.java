@@ -29,7 +29,7 @@ public final class NeighbourList implements SessionCommand {
 
     private static void view(ListNeighboursResponse response, Page page) {
         Table table = new Table(
-                "NODE", "INTERFACE", "ADDRESS", "MAC", "SOURCE", ">SINCE", ">HEARD", "STATE", "OTHER MAC", "MEMBERS");
+                "NODE", "INTERFACE", "ADDRESS", "MAC", "SOURCE", ">SINCE", ">HEARD", "STATE", "OTHER MAC", "MEMBERS").wideOnly("SOURCE", "SINCE", "HEARD", "OTHER MAC").truncate("MEMBERS");
         response.getNeighboursList()
                 .forEach(neighbour -> table.row(
                         Cell.of(response.getAnsweredBy()),
@@ -45,7 +45,9 @@ public final class NeighbourList implements SessionCommand {
                         state(neighbour),
                         Cell.of(neighbour.getOtherMac()),
                         Cell.of(String.join(", ", neighbour.getMembersList()))));
-        page.table(table);
+        response.getNeighboursList().stream().filter(neighbour -> !neighbour.getOtherMac().isEmpty()).forEach(neighbour -> table.note(
+"%s was also seen at MAC address %s".formatted(neighbour.getAddress(), neighbour.getOtherMac()), Cell.Tone.WARNING));
+page.table(table);
     }
 
     private static String source(Neighbour neighbour) {

@@ -52,7 +52,7 @@ public final class Trace implements SessionCommand {
 
     private static void view(TracePacketResponse response, Page page) {
         Table table = new Table(
-                "NODE", "LISTENER", "POOL", ">GENERATION", ">SLOT", "BY", "MEMBER", "SEGMENT", "MAC", "DROPPED");
+                "NODE", "LISTENER", "POOL", ">GENERATION", ">SLOT", "BY", "MEMBER", "SEGMENT", "MAC", "DROPPED").wideOnly("GENERATION", "SEGMENT", "DROPPED");
         response.getTracesList().forEach(trace -> addRow(trace, table));
         page.table(table);
         response.getTracesList().stream()
@@ -76,5 +76,8 @@ public final class Trace implements SessionCommand {
                 Cell.of(trace.getSegment()),
                 Cell.of(path.getMac()),
                 Cell.of(path.getDrop()));
+if (!path.getDrop().isEmpty()) {
+table.note("%s: %s".formatted(trace.getNode(), path.getDrop()), Cell.Tone.WARNING);
+}
     }
 }

@@ -18,7 +18,7 @@ public final class ConfigList implements SessionCommand {
     public ExitCode run(Session session) {
         Contexts contexts = session.contexts();
         session.print(ContextStructs.of(contexts), (_, page) -> {
-            Table table = new Table("CURRENT", "CONTEXT", "ENDPOINTS", "AS");
+            Table table = new Table("CURRENT", "CONTEXT", "ENDPOINTS", "AS").truncate("ENDPOINTS", "AS");
             contexts.byName()
                     .forEach((name, settings) -> table.row(
                             Cell.of(contexts.current().equals(Optional.of(name)) ? "*" : ""),

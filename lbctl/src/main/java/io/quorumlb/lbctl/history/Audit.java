@@ -77,7 +77,7 @@ public final class Audit implements SessionCommand {
 
     private static void show(ListAuditRecordsResponse response, Page page) {
         Table table =
-                new Table("TIME", "CALLER", "ROLE", "FROM", "NODE", "CALL", "OBJECT", "OUTCOME", ">TIMES", "CHANGES");
+                new Table("TIME", "CALLER", "ROLE", "FROM", "NODE", "CALL", "OBJECT", "OUTCOME", ">TIMES", "CHANGES").wideOnly("ROLE", "FROM", "NODE", "TIMES", "CHANGES").truncate("OBJECT");
         for (AuditRecord record : response.getRecordsList()) {
             boolean succeeded = record.getStatus().equals(STATUS_OK);
             table.row(

@@ -12,14 +12,11 @@ import java.time.temporal.ChronoUnit;
 
 /** Formats configuration revisions. */
 final class RevisionsView {
-    /** Longer summaries are truncated. {@code lbctl history REVISION} shows the full text. */
-    private static final int CHANGE_MAX = 100;
-
     private RevisionsView() {}
 
     /** Shows one row per revision. */
     static void showList(ListRevisionsResponse response, Page page) {
-        Table table = new Table(">REVISION", "TIME", "WHO", "FROM", "WHY", "WHAT");
+        Table table = new Table(">REVISION", "TIME", "WHO", "FROM", "WHY", "WHAT").wideOnly("FROM", "WHY").truncate("WHAT");
         response.getRevisionsList()
                 .forEach(revision -> table.row(
                         Cell.of(Long.toUnsignedString(revision.getRevision())),
@@ -69,10 +66,8 @@ final class RevisionsView {
         }
         ObjectChange first = revision.getChanges(0);
         String description = ApplyView.describe(first);
-        String truncated =
-                description.length() > CHANGE_MAX ? description.substring(0, CHANGE_MAX) + "..." : description;
-        int more = revision.getChangesCount() - 1;
-        return more == 0 ? truncated : "%s, and %d more".formatted(truncated, more);
+                int more = revision.getChangesCount() - 1;
+        return more == 0 ? description : "%s, and %d more".formatted(description, more);
     }
 
     /** Replaces control characters in untrusted text. */

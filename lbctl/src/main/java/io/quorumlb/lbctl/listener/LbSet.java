@@ -40,12 +40,7 @@ public final class LbSet implements SessionCommand {
     public ExitCode run(Session session) {
         // Validate the options before sending any request.
         var _ = update(LoadBalancer.getDefaultInstance());
-        var request = ListLoadBalancersRequest.newBuilder().setName(name).build();
-        return session.change(
-                stub -> stub.listLoadBalancers(request),
-                ListLoadBalancersResponse::getRevision,
-                (current, site) ->
-                        current.getLoadBalancersList().forEach(before -> site.addLoadBalancers(update(before))));
+        return new LoadBalancerType().update(session, name, this::update);
     }
 
     private LoadBalancer update(LoadBalancer before) {

@@ -36,11 +36,7 @@ public final class ListenerSet implements SessionCommand {
     public ExitCode run(Session session) {
         // Validate the options before sending any request.
         var _ = update(Listener.getDefaultInstance());
-        var request = ListListenersRequest.newBuilder().setName(name).build();
-        return session.change(
-                stub -> stub.listListeners(request),
-                ListListenersResponse::getRevision,
-                (current, site) -> current.getListenersList().forEach(before -> site.addListeners(update(before))));
+        return new ListenerType().update(session, name, this::update);
     }
 
     private Listener update(Listener before) {

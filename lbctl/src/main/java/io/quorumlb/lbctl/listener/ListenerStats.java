@@ -50,7 +50,7 @@ public final class ListenerStats implements SessionCommand {
                 ">IN BYTES",
                 ">OUT",
                 ">OUT/S",
-                ">OUT BYTES");
+                ">OUT BYTES").wideOnly("VIP", "IN BYTES", "OUT BYTES");
         counters.forEach(
                 NodeCounters::getListenersList,
                 ListenerCounters::getListenerId,
@@ -66,7 +66,7 @@ public final class ListenerStats implements SessionCommand {
                         entry.getReturned()));
         page.table(listeners);
         if (name.isEmpty()) {
-            Table vips = new Table("VIP", "NODE", ">IN", ">IN/S", ">IN BYTES", ">OUT", ">OUT/S", ">OUT BYTES");
+            Table vips = new Table("VIP", "NODE", ">IN", ">IN/S", ">IN BYTES", ">OUT", ">OUT/S", ">OUT BYTES").wideOnly("IN BYTES", "OUT BYTES");
             counters.forEach(
                     NodeCounters::getVipsList,
                     VipCounters::getVip,

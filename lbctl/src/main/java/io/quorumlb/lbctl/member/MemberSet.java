@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.member;
 
+import io.quorumlb.lbctl.object.ObjectUpdate;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.LabelUpdateOptions;
 import io.quorumlb.lbctl.option.MemberPath;
@@ -46,15 +47,11 @@ public final class MemberSet implements SessionCommand {
     public ExitCode run(Session session) {
         // Validate the options before sending any request.
         var _ = update(Member.getDefaultInstance());
-        var request = ListMembersRequest.newBuilder()
-                .setPool(path.pool())
-                .setName(path.member())
-                .build();
-        return session.change(
-                stub -> stub.listMembers(request),
-                ListMembersResponse::getRevision,
-                (current, site) ->
-                        current.getMembersList().forEach(before -> site.addMembers(update(before.getMember()))));
+        var request = ListMembersRequest.newBuilder().setPool(path.pool()).setName(path.member()).build();
+return session.change(stub -> stub.listMembers(request), current -> {
+Member before = ObjectUpdate.only(current.getMembersList()).getMember();
+return new ObjectUpdate<>(before, update(before), current.getRevision())::apply;
+});
     }
 
     private Member update(Member before) {

@@ -42,7 +42,7 @@ public final class MemberStats implements SessionCommand {
                 ">IN BYTES",
                 ">OUT",
                 ">OUT/S",
-                ">OUT BYTES");
+                ">OUT BYTES").wideOnly("ADDRESS", "IN BYTES", "OUT BYTES");
         counters.forEach(
                 NodeCounters::getMembersList,
                 MemberStats::identity,

@@ -1,5 +1,7 @@
 package io.quorumlb.lbctl.member;
 
+import io.quorumlb.lbctl.output.Table;
+import java.util.List;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.output.EnumNames;
@@ -16,12 +18,11 @@ import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.Suspicion;
 import java.util.stream.Collectors;
 
-/** The member table, with each observer's latest observation and its age. */
+/** The member table, with a health summary. The wide form has each observer's latest observation and its age. */
 final class MembersView implements View<ListMembersResponse> {
     @Override
     public void show(ListMembersResponse response, Page page) {
         var table = new ObjectTable(
-                page,
                 "POOL",
                 "MEMBER",
                 "ADDRESS",
@@ -30,7 +31,7 @@ final class MembersView implements View<ListMembersResponse> {
                 ">EFFECTIVE",
                 "ADMIN",
                 ">SLOTS",
-                "OBSERVATIONS");
+                "HEALTH", "OBSERVATIONS");
         response.getMembersList().forEach(status -> {
             Member member = status.getMember();
             Cell admin = Cell.of(EnumNames.lower(AdminState.class, member.getAdminValue()));
@@ -43,14 +44,15 @@ final class MembersView implements View<ListMembersResponse> {
                     Cell.of(member.getAddress()),
                     Cell.of(member.getSegment()),
                     Cell.of(member.getWeight()),
-                    effective(status),
+                    page.width() == Page.Width.WIDE ? effective(status) : Cell.of(status.getEffectiveWeight()),
                     member.getAdmin() == AdminState.ADMIN_STATE_DRAINED ? admin.withTone(Cell.Tone.WARNING) : admin,
-                    Cell.of(status.getSlots()),
+                    Cell.of(status.getSlots()), health(status.getObservationsList()),
                     Cell.of(status.getObservationsList().stream()
                             .map(MembersView::observation)
                             .collect(Collectors.joining(", "))));
-        });
-        table.show();
+        noteProblems(status, table.table());
+});
+page.table(table.table().wideOnly("SEGMENT", "SLOTS", "OBSERVATIONS"));
         response.getMembersList()
                 .forEach(status -> TimersText.describe(status.getTimers())
                         .forEach(phrase -> page.line(new Cell(
@@ -62,7 +64,33 @@ final class MembersView implements View<ListMembersResponse> {
                                 Cell.Tone.WARNING))));
     }
 
-    /** Returns the member's effective weight and, if it is held down, the reason. */
+    /** Returns how many of the observers see the member up. */
+private static Cell health(List<MemberObservation> observations) {
+long up = observations.stream().filter(MembersView::isUp).count();
+if (observations.isEmpty()) {
+return Cell.of("");
+}
+Cell cell = Cell.of(up + "/" + observations.size() + " up");
+return up == observations.size() ? cell : cell.withTone(up == 0 ? Cell.Tone.BAD : Cell.Tone.WARNING);
+}
+
+private static boolean isUp(MemberObservation observation) {
+return observation.getHealth() == Health.HEALTH_UP;
+}
+
+/** Notes why a member is held down, and the observations that are not up. */
+private static void noteProblems(MemberStatus status, Table table) {
+String name = status.getMember().getPool() + "/" + status.getMember().getName();
+if (!status.getHeldDown().isEmpty()) {
+table.note("%s: held down: %s".formatted(name, status.getHeldDown()), Cell.Tone.WARNING);
+}
+String failing = status.getObservationsList().stream().filter(observation -> !isUp(observation)).map(MembersView::observation).collect(Collectors.joining(", "));
+if (!failing.isEmpty()) {
+table.note("%s: %s".formatted(name, failing), Cell.Tone.WARNING);
+}
+}
+
+/** Returns the member's effective weight and, if it is held down, the reason. */
     static Cell effective(MemberStatus status) {
         return status.getHeldDown().isEmpty()
                 ? Cell.of(status.getEffectiveWeight())

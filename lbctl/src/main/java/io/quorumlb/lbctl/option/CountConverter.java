@@ -41,7 +41,7 @@ public class CountConverter implements ITypeConverter<Integer> {
     }
 
     /** Parses a port; 0 means unset. */
-    static final class Port extends CountConverter {
+    public static final class Port extends CountConverter {
         Port() {
             super(0, 65_535);
         }

@@ -33,7 +33,7 @@ public final class ClusterStatusView implements View<GetClusterStatusResponse> {
                             .formatted(status.getFeatureLevel(), status.getFeatureLevelHeldBy()),
                     Cell.Tone.WARNING));
         }
-        page.blankLine().table(NodeTable.table(status.getNodesList()));
+        page.blankLine().table(NodeTable.table(status.getNodesList(), page.width()));
         page.blankLine().table(pools(status));
         showEmptyPools(status, page);
         showHandovers(status, page);
@@ -66,7 +66,7 @@ public final class ClusterStatusView implements View<GetClusterStatusResponse> {
                 "INSTALLED",
                 "STATE",
                 ">AGE",
-                "DETAIL");
+                "DETAIL").wideOnly("BUILT", "AGE", "DETAIL");
         for (PoolStatus pool : status.getPoolsList()) {
             String algorithm = EnumNames.lower(HashAlgorithm.class, pool.getAlgorithmValue());
             for (NodeStatus node : status.getNodesList()) {
@@ -75,7 +75,8 @@ public final class ClusterStatusView implements View<GetClusterStatusResponse> {
                         .findFirst();
                 Cell name = Cell.of(pool.getName());
                 Cell nodeName = Cell.of(node.getNode());
-                report.ifPresentOrElse(
+                report.map(found -> detail(pool, node, found)).filter(detail -> !detail.isEmpty()).ifPresent(detail -> table.note("pool %s on %s: %s".formatted(pool.getName(), node.getNode(), detail), Cell.Tone.WARNING));
+report.ifPresentOrElse(
                         found -> table.row(
                                 name,
                                 nodeName,

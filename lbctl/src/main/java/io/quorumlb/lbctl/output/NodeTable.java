@@ -1,5 +1,7 @@
 package io.quorumlb.lbctl.output;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.PeerTls;
@@ -21,26 +23,46 @@ public final class NodeTable {
     private static final long SECONDS_PER_DAY = 86_400;
     private static final int FINGERPRINT_DIGITS = 8;
 
-    private NodeTable() {}
+    /** Separates a state from its details: a colon, a comma or a parenthesis. */
+    private static final Pattern DETAILS = Pattern.compile("[:,] | \\(");
+
+    private final Table table;
+    private final Page.Width width;
+
+    private NodeTable(Table table, Page.Width width) {
+        this.table = table.wideOnly("FINGERPRINT", "PEERS");
+        this.width = width;
+    }
 
     /** Returns the table. */
-    static Table table(List<NodeStatus> nodes) {
-        Table table = new Table(HEADINGS.toArray(String[]::new));
-        nodes.forEach(node -> table.row(cells(node).toArray(Cell[]::new)));
-        return table;
+    static Table table(List<NodeStatus> nodes, Page.Width width) {
+        var rows = new NodeTable(new Table(HEADINGS.toArray(String[]::new)), width);
+        nodes.forEach(node -> rows.table.row(rows.cells(node).toArray(Cell[]::new)));
+        return rows.table;
     }
 
     /** Returns the table with each node's certificate expiry date and peer TLS mode. */
-    public static Table withCertificates(List<NodeStatus> nodes) {
-        Table table = new Table(Stream.concat(HEADINGS.stream(), Stream.of("CERTIFICATE UNTIL", "PEER TLS"))
-                .toArray(String[]::new));
+    public static Table withCertificates(List<NodeStatus> nodes, Page.Width width) {
+        Table table = new Table(Stream.concat(HEADINGS.stream(), Stream.of("CERTIFICATE UNTIL", "PEER TLS")).toArray(String[]::new))
+                .wideOnly("TERM", "LEADER", "APPLIED", "PEER TLS");
+        var rows = new NodeTable(table, width);
         nodes.forEach(node ->
-                table.row(Stream.concat(cells(node).stream(), Stream.of(certificate(node.getReport()), peerTls(node)))
+                table.row(Stream.concat(rows.cells(node).stream(), Stream.of(certificate(node.getReport()), peerTls(node)))
                         .toArray(Cell[]::new)));
         return table;
     }
 
-    private static List<Cell> cells(NodeStatus node) {
+    /** Returns only the state for the default table, and moves any details to a note. */
+    private Cell brief(String subject, Cell cell) {
+        Matcher details = DETAILS.matcher(cell.text());
+        if (width == Page.Width.WIDE || !details.find()) {
+            return cell;
+        }
+        table.note("%s: %s".formatted(subject, cell.text()), cell.tone());
+        return new Cell(cell.text().substring(0, details.start()), cell.tone());
+    }
+
+    private List<Cell> cells(NodeStatus node) {
         Cell name = Cell.of(node.getNode());
         if (!node.getHeard()) {
             List<Cell> blanks = Collections.nCopies(HEADINGS.size() - 3, Cell.of(""));
@@ -58,9 +80,9 @@ public final class NodeTable {
                 Cell.of(report.getTerm()),
                 Cell.of(report.getLeader()),
                 Cell.of(report.getAppliedIndex()),
-                ovs(report.getDatapath()),
+                brief("OVS on " + node.getNode(), ovs(report.getDatapath())),
                 Cell.of(fingerprint(report.getDatapath().getFingerprint())),
-                route(node),
+                brief("route of " + node.getNode(), route(node)),
                 Cell.of(peers(report)),
                 seen(node));
     }

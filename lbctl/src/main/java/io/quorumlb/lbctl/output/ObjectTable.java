@@ -5,33 +5,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-
-/** A table of configuration objects. Wide output adds each object's labels, revision and ID. */
+/** Fills a table of configuration objects. Its wide form ends with each object's labels, revision and ID. */
 public final class ObjectTable {
     private static final String ID = ">ID";
 
     private final Table table;
-    private final Page page;
-    private final boolean labelled;
-    private final boolean numbered;
+    private final boolean appendsId;
 
     /**
      * Creates an empty table.
      *
      * @param headings column names in the format of {@link Table}
      */
-    public ObjectTable(Page page, String... headings) {
-        this.page = page;
+    public ObjectTable(String... headings) {
         List<String> all = new ArrayList<>(List.of(headings));
-        this.labelled = page.width() == Page.Width.WIDE;
-        this.numbered = labelled && !all.contains(ID);
-        if (labelled) {
-            all.addAll(List.of("LABELS", ">REVISION"));
-        }
-        if (numbered) {
+        this.appendsId = !all.contains(ID);
+        all.addAll(List.of("LABELS", ">REVISION"));
+        if (appendsId) {
             all.add(ID);
         }
-        this.table = new Table(all.toArray(String[]::new));
+        this.table = new Table(all.toArray(String[]::new)).wideOnly("LABELS", "REVISION", "ID");
     }
 
     /**
@@ -42,18 +35,16 @@ public final class ObjectTable {
      */
     public void row(int id, Map<String, String> labels, long revision, Cell... cells) {
         List<Cell> all = new ArrayList<>(List.of(cells));
-        if (labelled) {
-            all.addAll(List.of(Cell.of(formatLabels(labels)), Cell.of(revision)));
-        }
-        if (numbered) {
+        all.addAll(List.of(Cell.of(formatLabels(labels)), Cell.of(revision)));
+        if (appendsId) {
             all.add(Cell.of(id));
         }
         table.row(all.toArray(Cell[]::new));
     }
 
-    /** Prints the table. */
-    public void show() {
-        page.table(table);
+    /** Returns the underlying table. */
+    public Table table() {
+        return table;
     }
 
     /** Formats labels as KEY=VALUE pairs, sorted by key. */

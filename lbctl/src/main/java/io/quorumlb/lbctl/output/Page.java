@@ -57,7 +57,7 @@ public static final int COLUMNS = 100;
 
     /** Adds a table. */
     public Page table(Table table) {
-        lines.addAll(table.lines(palette));
+        lines.addAll(table.lines(palette, width));
         return this;
     }
 

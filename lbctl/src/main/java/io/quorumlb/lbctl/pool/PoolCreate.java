@@ -1,7 +1,6 @@
 package io.quorumlb.lbctl.pool;
 
 import io.quorumlb.lbctl.option.CountConverter;
-import io.quorumlb.lbctl.option.FollowOptions;
 import io.quorumlb.lbctl.option.GuardOptions;
 import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.LabelOptions;
@@ -38,22 +37,8 @@ public final class PoolCreate implements SessionCommand {
             description = "Number of slots, a power of two in 256..65536. Default: 1024.")
     private int slots = 1024;
 
-    @Option(
-            names = "--min-eligible",
-            paramLabel = "N",
-            converter = CountConverter.MembersOrDefault.class,
-            description = "Eligible members that an empty pool needs to serve again, 1..65535; capped at the number"
-                    + " of enabled members. Default: 1.")
-    private Optional<Integer> minEligible = Optional.empty();
-
-    @Mixin
-    private final FollowOptions follow = new FollowOptions();
-
-    @Mixin
-    private final MonitorOptions monitor = new MonitorOptions();
-
-    @Mixin
-    private final GuardOptions guards = new GuardOptions();
+@Mixin
+private final PoolOptions options = new PoolOptions();
 
     @Mixin
     private final LabelOptions labels = new LabelOptions();
@@ -68,13 +53,9 @@ public final class PoolCreate implements SessionCommand {
                 .setAlgorithm(EnumNames.parse(
                         HashAlgorithm.values(), algorithm.startsWith("v") ? algorithm : "v" + algorithm, "--algorithm"))
                 .setSlots(slots)
-                .setMonitor(monitor.newMonitor())
+                
                 .putAllLabels(labels.labels());
-        minEligible.ifPresent(pool::setMinEligible);
-        follow.applyTo(pool);
-        if (!guards.guards().equals(PoolGuards.getDefaultInstance())) {
-            pool.setGuards(guards.guards());
-        }
+        options.applyTo(pool);
         var request = CreatePoolRequest.newBuilder().setPool(pool).build();
         return session.writeAndWait(
                 wait.level(WaitLevel.COMMITTED),

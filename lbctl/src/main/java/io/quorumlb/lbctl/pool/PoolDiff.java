@@ -57,7 +57,7 @@ public final class PoolDiff implements SessionCommand {
                         diff.getSlotsAfter(),
                         diff.getForeignMoved()));
         Table table =
-                new Table("MEMBER", "ADDRESS", "WEIGHT", "EFFECTIVE", ">SLOTS", ">DIFFERENCE", "BEFORE AND AFTER");
+                new Table("MEMBER", "ADDRESS", "WEIGHT", "EFFECTIVE", ">SLOTS", ">DIFFERENCE", "BEFORE AND AFTER").wideOnly("ADDRESS");
         int maxSlots = diff.getMembersList().stream()
                 .mapToInt(member -> Math.max(member.getMemberSlotsBefore(), member.getMemberSlotsAfter()))
                 .max()

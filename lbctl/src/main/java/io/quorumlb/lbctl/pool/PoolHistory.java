@@ -52,7 +52,7 @@ public final class PoolHistory implements SessionCommand {
     private static void show(ListGenerationsResponse response, Page page) {
         boolean wide = page.width() == Page.Width.WIDE;
         Table table = new Table(
-                ">GENERATION", ">REVISION", "TIME", "CAUSE", ">ELIGIBLE", "REASON", wide ? "DIGEST" : "SEEN BY");
+                ">GENERATION", ">REVISION", "TIME", "CAUSE", ">ELIGIBLE", "REASON", "SEEN BY", "DIGEST").wideOnly("SEEN BY", "DIGEST").truncate("REASON");
         for (Generation generation : response.getGenerationsList()) {
             table.row(
                     Cell.of(generation.getNumber()),
@@ -61,7 +61,7 @@ public final class PoolHistory implements SessionCommand {
                     Cell.of(EnumNames.lower(GenerationCause.class, generation.getCauseValue())),
                     Cell.of("%d/%d".formatted(generation.getEligible(), generation.getMembers())),
                     Cell.of(generation.getReason()),
-                    Cell.of(wide ? ClusterStatusView.shortDigest(generation.getExpectedDigest()) : seenBy(generation)));
+                    Cell.of(seenBy(generation)), Cell.of(ClusterStatusView.shortDigest(generation.getExpectedDigest())));
         }
         page.table(table);
         if (wide) {

@@ -1,7 +1,6 @@
 package io.quorumlb.lbctl.pool;
 
 import io.quorumlb.lbctl.option.CountConverter;
-import io.quorumlb.lbctl.option.FollowOptions;
 import io.quorumlb.lbctl.option.GuardOptions;
 import io.quorumlb.lbctl.option.LabelUpdateOptions;
 import io.quorumlb.lbctl.option.MonitorOptions;
@@ -25,24 +24,11 @@ public final class PoolSet implements SessionCommand {
     @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String name = "";
 
-    @Option(
-            names = "--min-eligible",
-            paramLabel = "N",
-            converter = CountConverter.MembersOrDefault.class,
-            description = "Eligible members that an empty pool needs to serve again, 1..65535.")
-    private Optional<Integer> minEligible = Optional.empty();
-
-    @Mixin
-    private final FollowOptions follow = new FollowOptions();
+@Mixin
+private final PoolOptions options = new PoolOptions();
 
     @Option(names = "--unfollow", description = "Stop following another pool and keep the current members.")
     private boolean unfollow;
-
-    @Mixin
-    private final MonitorOptions monitor = new MonitorOptions();
-
-    @Mixin
-    private final GuardOptions guards = new GuardOptions();
 
     @Mixin
     private final LabelUpdateOptions labels = new LabelUpdateOptions();
@@ -51,25 +37,20 @@ public final class PoolSet implements SessionCommand {
     public ExitCode run(Session session) {
         // Validate the options before sending any request.
         var _ = update(Pool.newBuilder().setFollow(name).setPort(1).build());
-        var request = ListPoolsRequest.newBuilder().setName(name).build();
-        return session.change(
-                stub -> stub.listPools(request),
-                ListPoolsResponse::getRevision,
-                (current, site) -> current.getPoolsList().forEach(before -> site.addPools(update(before))));
+        return new PoolType().update(session, name, this::update);
     }
 
     private Pool update(Pool before) {
         Pool.Builder pool = before.toBuilder()
                 .clearOverride()
-                .setMonitor(monitor.applyTo(before.getMonitor()))
-                .setGuards(before.getGuards().toBuilder().mergeFrom(guards.guards()))
+                
                 .clearLabels()
                 .putAllLabels(labels.applyTo(before.getLabelsMap()));
-        minEligible.ifPresent(pool::setMinEligible);
+        
         if (unfollow) {
             pool.clearFollow().clearPort();
         }
-        follow.applyTo(pool);
+        options.applyTo(pool);
         return pool.build();
     }
 }

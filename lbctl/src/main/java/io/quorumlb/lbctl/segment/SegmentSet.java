@@ -52,11 +52,7 @@ public final class SegmentSet implements SessionCommand {
     public ExitCode run(Session session) {
         // Validate the options before sending any request.
         var _ = update(Segment.getDefaultInstance());
-        var request = ListSegmentsRequest.newBuilder().setName(name).build();
-        return session.change(
-                stub -> stub.listSegments(request),
-                ListSegmentsResponse::getRevision,
-                (current, site) -> current.getSegmentsList().forEach(before -> site.addSegments(update(before))));
+        return new SegmentType().update(session, name, this::update);
     }
 
     private Segment update(Segment before) {

@@ -103,25 +103,14 @@ public final class Session {
     }
 
     /**
-     * Reads objects, applies their modified form as one revision and prints the changes. The write is rejected if
-     * another client changed the configuration in between.
+     * Reads objects, writes a change derived from them, prints the changed fields and reports any guard that holds them.
      *
-     * @param revision returns the configuration revision of the read response
-     * @param desired adds the desired objects to a manifest
+     * @param write builds the write from the read response
      */
     public <R extends Message> ExitCode change(
-            Function<ControlServiceBlockingStub, R> read,
-            Function<R, Long> revision,
-            BiConsumer<R, Site.Builder> desired) {
+            Function<ControlServiceBlockingStub, R> read, Function<R, Function<ControlServiceBlockingStub, ApplyResponse>> write) {
         try (ClusterClient client = connect(requestBudget())) {
-            R current = client.read(read);
-            var site = Site.newBuilder();
-            desired.accept(current, site);
-            var request = ApplyRequest.newBuilder()
-                    .setSite(site)
-                    .setOptions(WriteOptions.newBuilder().setExpectedRevision(revision.apply(current)))
-                    .build();
-            ApplyResponse response = client.write(stub -> stub.apply(request));
+            ApplyResponse response = client.write(write.apply(client.read(read)));
             output().print(response, ApplyView.DONE);
             guards.check(client, ApplyView.affectedPools(response.getChangesList()), response.getRevision());
             return ExitCode.SUCCESS;

@@ -1,42 +1,38 @@
 package io.quorumlb.lbctl.segment;
 
-import io.quorumlb.lbctl.option.SelectorOption;
+import io.quorumlb.lbctl.object.ObjectType;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.ObjectTable;
-import io.quorumlb.lbctl.output.Page;
-import io.quorumlb.lbctl.run.ExitCode;
-import io.quorumlb.lbctl.session.PagedList;
-import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.output.Table;
+import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.Gateway;
 import io.quorumlb.proto.v1.ListSegmentsRequest;
 import io.quorumlb.proto.v1.ListSegmentsResponse;
+import io.quorumlb.proto.v1.Segment;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-
-/** Lists the segments. */
-@Command(description = "List segments.", footer = "lbctl segment list")
-public final class SegmentList implements SessionCommand {
-    @Mixin
-    private final SelectorOption options = new SelectorOption();
-
-    @Override
-    public ExitCode run(Session session) {
-        var request = ListSegmentsRequest.newBuilder().setLabelSelector(options.selector());
-        session.showAll(
-                PagedList.of(
-                        (stub, token) ->
-                                stub.listSegments(request.setPageToken(token).build()),
-                        ListSegmentsResponse::getNextPageToken),
-                SegmentList::view);
-        return ExitCode.SUCCESS;
+/** Describes segments for the generic object commands. */
+public final class SegmentType extends ObjectType<ListSegmentsResponse, Segment> {
+    /** Creates the type. */
+    public SegmentType() {
+        super("segment", "segment", "SEGMENT", "rack1");
     }
 
-    private static void view(ListSegmentsResponse response, Page page) {
-        var table = new ObjectTable(page, "SEGMENT", ">ID", "PREFIX", "GATEWAYS", "AWAY FROM HOME");
-        response.getSegmentsList()
+    @Override
+    protected ListSegmentsResponse list(ControlServiceBlockingStub stub, String name, String selector, String pageToken) {
+        return stub.listSegments(ListSegmentsRequest.newBuilder().setName(name).setLabelSelector(selector).setPageToken(pageToken).build());
+    }
+
+    @Override
+    protected List<Segment> objects(ListSegmentsResponse response) {
+        return response.getSegmentsList();
+    }
+
+    @Override
+    protected Table table(List<Segment> objects) {
+        var table = new ObjectTable( "SEGMENT", ">ID", "PREFIX", "GATEWAYS", "AWAY FROM HOME");
+        objects
                 .forEach(segment -> table.row(
                         segment.getId(),
                         segment.getLabelsMap(),
@@ -50,10 +46,12 @@ public final class SegmentList implements SessionCommand {
                                 .map(gateway -> gateway.getNode() + "=" + gateway.getAddress())
                                 .collect(Collectors.joining(", "))),
                         Cell.of(segment.getGatewaysList().stream()
-                                .filter(SegmentList::isFailedOver)
+                                .filter(SegmentType::isFailedOver)
                                 .map(gateway -> gateway.getAddress() + " at " + gateway.getOwner())
                                 .collect(Collectors.joining(", ")))));
-        table.show();
+        objects.forEach(segment -> segment.getGatewaysList().stream().filter(SegmentType::isFailedOver).forEach(gateway -> table.table().note(
+"segment %s: gateway %s of %s has failed over to %s".formatted(segment.getName(), gateway.getAddress(), gateway.getNode(), gateway.getOwner()), Cell.Tone.WARNING)));
+return table.table().wideOnly("AWAY FROM HOME").truncate("GATEWAYS");
     }
 
     /** Older nodes do not report an owner. */

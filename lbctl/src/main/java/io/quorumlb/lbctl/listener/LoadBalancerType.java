@@ -1,44 +1,39 @@
 package io.quorumlb.lbctl.listener;
 
-import io.quorumlb.lbctl.option.SelectorOption;
+import io.quorumlb.lbctl.object.ObjectType;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.ObjectTable;
-import io.quorumlb.lbctl.output.Page;
-import io.quorumlb.lbctl.run.ExitCode;
-import io.quorumlb.lbctl.session.PagedList;
-import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.output.Table;
+import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.ListLoadBalancersRequest;
 import io.quorumlb.proto.v1.ListLoadBalancersResponse;
 import io.quorumlb.proto.v1.LoadBalancer;
 import io.quorumlb.proto.v1.LoadBalancerState;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-
-/** Lists the load balancers. */
-@Command(description = "List load balancers.", footer = "lbctl lb list")
-public final class LbList implements SessionCommand {
-    @Mixin
-    private final SelectorOption options = new SelectorOption();
-
-    @Override
-    public ExitCode run(Session session) {
-        var request = ListLoadBalancersRequest.newBuilder().setLabelSelector(options.selector());
-        session.showAll(
-                PagedList.of(
-                        (stub, token) -> stub.listLoadBalancers(
-                                request.setPageToken(token).build()),
-                        ListLoadBalancersResponse::getNextPageToken),
-                LbList::view);
-        return ExitCode.SUCCESS;
+/** Describes load balancers for the generic object commands. */
+public final class LoadBalancerType extends ObjectType<ListLoadBalancersResponse, LoadBalancer> {
+    /** Creates the type. */
+    public LoadBalancerType() {
+        super("load balancer", "lb", "LB", "shop");
     }
 
-    private static void view(ListLoadBalancersResponse response, Page page) {
-        var table = new ObjectTable(page, "LOAD BALANCER", "VIPS", "STATE", "DESCRIPTION");
-        response.getLoadBalancersList().forEach(loadBalancer -> {
+    @Override
+    protected ListLoadBalancersResponse list(ControlServiceBlockingStub stub, String name, String selector, String pageToken) {
+        return stub.listLoadBalancers(ListLoadBalancersRequest.newBuilder().setName(name).setLabelSelector(selector).setPageToken(pageToken).build());
+    }
+
+    @Override
+    protected List<LoadBalancer> objects(ListLoadBalancersResponse response) {
+        return response.getLoadBalancersList();
+    }
+
+    @Override
+    protected Table table(List<LoadBalancer> objects) {
+        var table = new ObjectTable( "LOAD BALANCER", "VIPS", "STATE", "DESCRIPTION");
+        objects.forEach(loadBalancer -> {
             Cell state = Cell.of(EnumNames.lower(LoadBalancerState.class, loadBalancer.getStateValue()));
             table.row(
                     loadBalancer.getId(),
@@ -51,7 +46,7 @@ public final class LbList implements SessionCommand {
                             : state,
                     Cell.of(loadBalancer.getDescription()));
         });
-        table.show();
+        return table.table().truncate("DESCRIPTION");
     }
 
     private static String vips(LoadBalancer loadBalancer) {

@@ -1,19 +1,27 @@
-package io.quorumlb.lbctl.option;
+package io.quorumlb.lbctl.pool;
 
+import io.quorumlb.lbctl.option.CountConverter;
+import io.quorumlb.lbctl.option.GuardOptions;
+import io.quorumlb.lbctl.option.MonitorOptions;
+import io.quorumlb.proto.v1.PoolGuards;
+import picocli.CommandLine.Mixin;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.Pool;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The options that link a pool to another pool's members. Omitted options leave their fields unchanged. */
-public final class FollowOptions {
+/** The settings of a pool, shared by {@code pool create} and {@code pool set}. Omitted options leave their fields unchanged. */
+final class PoolOptions {
+@Option(names = "--min-eligible", paramLabel = "N", converter = CountConverter.MembersOrDefault.class, description = "Eligible members that an empty pool needs to serve again, 1..65535; capped at the number of enabled members. Default: 1.")
+private Optional<Integer> minEligible = Optional.empty();
+
     @Option(
             names = "--follow",
             paramLabel = "POOL",
             description =
                     "Use the members of another pool, on --port. Gives a second port of the same servers its own health check.")
-    private Optional<String> pool = Optional.empty();
+    private Optional<String> follow = Optional.empty();
 
     @Option(
             names = "--port",
@@ -22,15 +30,30 @@ public final class FollowOptions {
             description = "Port of all members, 1..65535. Requires --follow.")
     private Optional<Integer> port = Optional.empty();
 
+@Mixin
+private final MonitorOptions monitor = new MonitorOptions();
+
+@Mixin
+private final GuardOptions guards = new GuardOptions();
+
     /**
      * Applies the options to a pool.
      *
      * @throws CommandFailure if a linked pool has no port, or an unlinked pool has one
      */
-    public void applyTo(Pool.Builder desired) {
-        pool.ifPresent(name -> desired.setFollow(name.strip()));
+void applyTo(Pool.Builder desired) {
+minEligible.ifPresent(desired::setMinEligible);
+desired.setMonitor(desired.hasMonitor() ? monitor.applyTo(desired.getMonitor()) : monitor.newMonitor());
+if (!guards.guards().equals(PoolGuards.getDefaultInstance())) {
+desired.mergeGuards(guards.guards());
+}
+applyFollow(desired);
+}
+
+private void applyFollow(Pool.Builder desired) {
+        follow.ifPresent(name -> desired.setFollow(name.strip()));
         port.ifPresent(desired::setPort);
-        if (desired.getFollow().isEmpty() && pool.isPresent()) {
+        if (desired.getFollow().isEmpty() && follow.isPresent()) {
             desired.clearPort();
         }
         if (!desired.getFollow().isEmpty() && desired.getPort() == 0) {

@@ -1,45 +1,40 @@
 package io.quorumlb.lbctl.pool;
 
-import io.quorumlb.lbctl.option.SelectorOption;
+import io.quorumlb.proto.v1.MonitorType;
+import io.quorumlb.lbctl.object.ObjectType;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.MonitorText;
 import io.quorumlb.lbctl.output.ObjectTable;
-import io.quorumlb.lbctl.output.Page;
-import io.quorumlb.lbctl.run.ExitCode;
-import io.quorumlb.lbctl.session.PagedList;
-import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.output.Table;
+import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.HashAlgorithm;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ListPoolsRequest;
 import io.quorumlb.proto.v1.ListPoolsResponse;
-import io.quorumlb.proto.v1.MonitorType;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-
-/** Lists the pools. */
-@Command(description = "List pools.", footer = "lbctl pool list")
-public final class PoolList implements SessionCommand {
-    @Mixin
-    private final SelectorOption options = new SelectorOption();
-
-    @Override
-    public ExitCode run(Session session) {
-        var request = ListPoolsRequest.newBuilder().setLabelSelector(options.selector());
-        session.showAll(
-                PagedList.of(
-                        (stub, token) ->
-                                stub.listPools(request.setPageToken(token).build()),
-                        ListPoolsResponse::getNextPageToken),
-                PoolList::view);
-        return ExitCode.SUCCESS;
+import io.quorumlb.proto.v1.Pool;
+import java.util.List;
+/** Describes pools for the generic object commands. */
+public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
+    /** Creates the type. */
+    public PoolType() {
+        super("pool", "pool", "POOL", "web");
     }
 
-    private static void view(ListPoolsResponse response, Page page) {
+    @Override
+    protected ListPoolsResponse list(ControlServiceBlockingStub stub, String name, String selector, String pageToken) {
+        return stub.listPools(ListPoolsRequest.newBuilder().setName(name).setLabelSelector(selector).setPageToken(pageToken).build());
+    }
+
+    @Override
+    protected List<Pool> objects(ListPoolsResponse response) {
+        return response.getPoolsList();
+    }
+
+    @Override
+    protected Table table(List<Pool> objects) {
         var table = new ObjectTable(
-                page,
                 "POOL",
                 ">ID",
                 "ALGORITHM",
@@ -53,7 +48,7 @@ public final class PoolList implements SessionCommand {
                 ">FALL",
                 ">MIN-ELIGIBLE",
                 "FOLLOWS");
-        response.getPoolsList().forEach(pool -> {
+        objects.forEach(pool -> {
             HealthMonitor monitor = pool.getMonitor();
             table.row(
                     pool.getId(),
@@ -76,6 +71,6 @@ public final class PoolList implements SessionCommand {
                                     ? ""
                                     : "%s on port %d".formatted(pool.getFollow(), pool.getPort())));
         });
-        table.show();
+        return table.table().wideOnly("TIMEOUT", "FAST", "RISE", "FALL", "MIN-ELIGIBLE").truncate("ASKS");
     }
 }

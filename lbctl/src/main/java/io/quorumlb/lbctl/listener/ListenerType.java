@@ -1,44 +1,38 @@
 package io.quorumlb.lbctl.listener;
 
+import io.quorumlb.lbctl.object.ObjectType;
 import io.quorumlb.lbctl.option.EmptyPolicyText;
-import io.quorumlb.lbctl.option.SelectorOption;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.ObjectTable;
-import io.quorumlb.lbctl.output.Page;
-import io.quorumlb.lbctl.run.ExitCode;
-import io.quorumlb.lbctl.session.PagedList;
-import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.output.Table;
+import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.HashFields;
 import io.quorumlb.proto.v1.ListListenersRequest;
 import io.quorumlb.proto.v1.ListListenersResponse;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Protocol;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-
-/** Lists the listeners. */
-@Command(description = "List listeners.", footer = "lbctl listener list")
-public final class ListenerList implements SessionCommand {
-    @Mixin
-    private final SelectorOption options = new SelectorOption();
-
-    @Override
-    public ExitCode run(Session session) {
-        var request = ListListenersRequest.newBuilder().setLabelSelector(options.selector());
-        session.showAll(
-                PagedList.of(
-                        (stub, token) ->
-                                stub.listListeners(request.setPageToken(token).build()),
-                        ListListenersResponse::getNextPageToken),
-                ListenerList::view);
-        return ExitCode.SUCCESS;
+import java.util.List;
+/** Describes listeners for the generic object commands. */
+public final class ListenerType extends ObjectType<ListListenersResponse, Listener> {
+    /** Creates the type. */
+    public ListenerType() {
+        super("listener", "listener", "LISTENER", "web-http");
     }
 
-    private static void view(ListListenersResponse response, Page page) {
+    @Override
+    protected ListListenersResponse list(ControlServiceBlockingStub stub, String name, String selector, String pageToken) {
+        return stub.listListeners(ListListenersRequest.newBuilder().setName(name).setLabelSelector(selector).setPageToken(pageToken).build());
+    }
+
+    @Override
+    protected List<Listener> objects(ListListenersResponse response) {
+        return response.getListenersList();
+    }
+
+    @Override
+    protected Table table(List<Listener> objects) {
         var table = new ObjectTable(
-                page,
                 "LISTENER",
                 ">ID",
                 "LOAD BALANCER",
@@ -49,7 +43,7 @@ public final class ListenerList implements SessionCommand {
                 "POOL",
                 "HASH",
                 "WHEN-EMPTY");
-        response.getListenersList()
+        objects
                 .forEach(listener -> table.row(
                         listener.getId(),
                         listener.getLabelsMap(),
@@ -64,7 +58,7 @@ public final class ListenerList implements SessionCommand {
                         Cell.of(listener.getPool()),
                         Cell.of(hash(listener.getHashValue())),
                         Cell.of(EmptyPolicyText.format(listener))));
-        table.show();
+        return table.table().wideOnly("LOAD BALANCER", "MEMBER-PORT", "HASH");
     }
 
     private static String ports(Listener listener) {

@@ -1,0 +1,151 @@
+package io.quorumlb.lbctl;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
+import io.quorumlb.lbctl.output.Page;
+import io.quorumlb.lbctl.run.Console;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.proto.v1.UpgradePoolResponse;
+import io.quorumlb.proto.v1.WaitForGenerationResponse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.provider.Arguments;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import io.quorumlb.testing.Repository;
+
+/** Checks that every default table fits the terminal with production-sized names, addresses and counters. */
+class TableWidthTest {
+    /** Maps the short values of the samples to realistic ones. */
+    private static final List<Map.Entry<String, String>> REALISTIC = List.of(
+            Map.entry("\\bweb-http\\b", "checkout-https"),
+            Map.entry("\\bweb\\d?\\b", "checkout-api"),
+            Map.entry("\\bbe(\\d)\\b", "app-fra-0$1"),
+            Map.entry("\\bn(\\d)\\b", "lb-fra-$1"),
+            Map.entry("\\bp(\\d)\\b", "rack-10$1"),
+            Map.entry("\\b10\\.[23]0\\.0\\.(\\d):(\\d+)", "[2001:db8:20:1:5054:ff:fe12:345$1]:$2"),
+            Map.entry("\\b10\\.(\\d+)\\.0\\.0/24", "2001:db8:$1:100::/64"),
+            Map.entry("\\b10\\.(\\d+)\\.0\\.(\\d+)\\b(?!:)", "2001:db8:$1:100::1:$2"));
+
+    private static final Pattern TABLE = Pattern.compile("new (?:Object)?Table\\(\\s*(\"[^)]*)\\)");
+    private static final Pattern HEADING = Pattern.compile("\">?([^\"]+)\"");
+
+    /** Columns are at least two spaces apart; prose has single spaces. */
+    private static final Pattern TABLE_LINE = Pattern.compile("\\S {2,}\\S");
+
+    @TempDir
+    Path home = Path.of("");
+
+    private final List<String> tooWide = new ArrayList<>();
+    private final List<String> wideLines = new ArrayList<>();
+
+    @Test
+    void everyDefaultTableFits() throws IOException {
+        try (var node = new FakeNode()) {
+            Stream.concat(Stream.concat(ReadCommandsTest.tables(), OperationCommandsTest.reads()), otherTables())
+                    .map(Arguments::get)
+                    .filter(sample -> !sample[0].toString().contains("-o wide"))
+                    .forEach(sample -> {
+                        node.reset().answers((String) sample[1], realistic((Message) sample[2]));
+                        measure((String) sample[0], line -> CommandResult.at(node, line));
+                    });
+            node.reset().answers("Backup", BackupCommandsTest.response());
+            measure("backup --replace " + home.resolve("backup"), line -> CommandResult.at(node, line));
+        }
+        measureLocalCommands();
+
+        assertEquals(List.of(), tooWide);
+        assertEquals(List.of(), declaredTables().stream().filter(headings -> wideLines.stream().noneMatch(line -> line.startsWith(headings))).toList(), "tables without a sample in this test");
+    }
+
+    private static Stream<Arguments> otherTables() {
+        return Stream.of(
+                sample("cluster recover", "GetClusterStatus", Samples.troubled().toBuilder(), "leaderless_millis: 720000"),
+                sample("pool show web", "ListPools", ObjectSamples.pools().toBuilder(), ""),
+                sample("pool guards database", "ListPools", ObjectSamples.pools().toBuilder(), ""),
+                sample("pool wait web", "WaitForGeneration", WaitForGenerationResponse.newBuilder(), """
+                        proven: true proven_by: 'n1' missing { node: 'n3' reason: 'not heard for 4.2 s' }"""),
+                sample("pool upgrade web", "UpgradePool", UpgradePoolResponse.newBuilder(), """
+                        plan { whole: 65536 slots: 65536 slots_before: 1024
+                               members { member: 'be1' slots: 65536 gained: 65536 lost: 65536 broken: 65536 }
+                               nodes { node: 'n2' reason: 'has not reported the new slot table yet' } }"""));
+    }
+
+    private static Arguments sample(String line, String method, Message.Builder response, String text) {
+        try {
+            TextFormat.merge(text, response);
+        } catch (TextFormat.ParseException e) {
+            throw new IllegalArgumentException(e);
+        }
+        return Arguments.of(line, method, response.build());
+    }
+
+    private void measureLocalCommands() {
+        Function<String, CommandResult> local = line -> CommandResult.with(Map.of("HOME", home.toString()), Console.Colour.OFF, line);
+        local.apply("config set-context production --token-file /home/anna/.config/lbctl/production.token --endpoints https://lb-fra-1.example.org:7403,https://lb-fra-2.example.org:7403")
+                .endsWith(ExitCode.SUCCESS);
+        measure("config list", local);
+        measure("config show", local);
+        measure("maglev simulate --slots 256 [2001:db8:20:100::1:11]:8443 [2001:db8:20:100::1:12]:8443", local);
+        Path ca = home.resolve("ca");
+        local.apply("ca init --ca " + ca).endsWith(ExitCode.SUCCESS);
+        measure("ca issue lb-fra-1 --replace --for node --address 2001:db8:10:100::1:11,lb-fra-1.example.org --ca " + ca, local);
+    }
+
+    private void measure(String line, Function<String, CommandResult> lbctl) {
+        lbctl.apply(line).out().lines()
+                .filter(printed -> printed.length() > Page.COLUMNS && TABLE_LINE.matcher(printed).find())
+                .forEach(printed -> tooWide.add(line + ":\n" + printed));
+        lbctl.apply(line + " -o wide").out().lines().forEach(printed -> wideLines.add(printed.strip().replaceAll(" +", " ")));
+    }
+
+    /** Returns the headings of every table in the source code. */
+    private static List<String> declaredTables() throws IOException {
+        List<String> tables = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(Repository.path("lbctl/src/main/java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                TABLE.matcher(Files.readString(file)).results().forEach(table -> tables.add(HEADING.matcher(table.group(1)).results().map(heading -> heading.group(1)).collect(Collectors.joining(" "))));
+            }
+        }
+        assertFalse(tables.isEmpty());
+        return tables;
+    }
+
+    private static Message realistic(Message message) {
+        Message.Builder result = message.toBuilder();
+        message.getAllFields().forEach((field, value) -> {
+            if (!field.isMapField()) {
+                result.setField(field, value instanceof List<?> values ? values.stream().map(element -> realistic(field, element)).toList() : realistic(field, value));
+            }
+        });
+        return result.build();
+    }
+
+    private static Object realistic(FieldDescriptor field, Object value) {
+        return switch (value) {
+            case Message nested -> realistic(nested);
+            case String text -> {
+                String result = text;
+                for (Map.Entry<String, String> rule : REALISTIC) {
+                    result = result.replaceAll(rule.getKey(), rule.getValue());
+                }
+                yield result;
+            }
+            case Long count when field.getName().matches("packets|bytes") -> count * 10_000_000;
+            case Long index when field.getName().equals("applied_index") -> index * 100_000;
+            case Double rate -> rate * 10_000;
+            default -> value;
+        };
+    }
+}
