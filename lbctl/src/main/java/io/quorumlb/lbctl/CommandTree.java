@@ -1,10 +1,5 @@
 package io.quorumlb.lbctl;
 
-import io.quorumlb.lbctl.listener.ListenerType;
-import io.quorumlb.lbctl.listener.LoadBalancerType;
-import io.quorumlb.lbctl.pool.HealthMonitorType;
-import io.quorumlb.lbctl.pool.PoolType;
-import io.quorumlb.lbctl.segment.SegmentType;
 import io.quorumlb.lbctl.ca.CaInit;
 import io.quorumlb.lbctl.ca.CaIssue;
 import io.quorumlb.lbctl.ca.CaRenew;
@@ -40,7 +35,9 @@ import io.quorumlb.lbctl.listener.ListenerCreate;
 import io.quorumlb.lbctl.listener.ListenerDelete;
 import io.quorumlb.lbctl.listener.ListenerSet;
 import io.quorumlb.lbctl.listener.ListenerStats;
+import io.quorumlb.lbctl.listener.ListenerType;
 import io.quorumlb.lbctl.listener.ListenerWhenEmpty;
+import io.quorumlb.lbctl.listener.LoadBalancerType;
 import io.quorumlb.lbctl.listener.StatusCommand;
 import io.quorumlb.lbctl.manifest.Apply;
 import io.quorumlb.lbctl.manifest.Backup;
@@ -67,6 +64,7 @@ import io.quorumlb.lbctl.node.NodeMaintenanceCommand;
 import io.quorumlb.lbctl.node.NodeRemove;
 import io.quorumlb.lbctl.node.NodeReplace;
 import io.quorumlb.lbctl.node.NodeSetRole;
+import io.quorumlb.lbctl.pool.HealthMonitorType;
 import io.quorumlb.lbctl.pool.MonitorSet;
 import io.quorumlb.lbctl.pool.PoolCompact;
 import io.quorumlb.lbctl.pool.PoolCreate;
@@ -80,11 +78,13 @@ import io.quorumlb.lbctl.pool.PoolPlan;
 import io.quorumlb.lbctl.pool.PoolRollback;
 import io.quorumlb.lbctl.pool.PoolSet;
 import io.quorumlb.lbctl.pool.PoolSlots;
+import io.quorumlb.lbctl.pool.PoolType;
 import io.quorumlb.lbctl.pool.PoolUpgrade;
 import io.quorumlb.lbctl.pool.PoolWait;
 import io.quorumlb.lbctl.segment.SegmentCreate;
 import io.quorumlb.lbctl.segment.SegmentDelete;
 import io.quorumlb.lbctl.segment.SegmentSet;
+import io.quorumlb.lbctl.segment.SegmentType;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.lbctl.simulate.MaglevSimulate;
 import java.util.ArrayList;
@@ -142,70 +142,181 @@ final class CommandTree {
 
     private static final String HELP = "help";
 
-    private static final List<Section> SECTIONS = List.of(new Section("Status and troubleshooting", Verb.withoutArguments("status", StatusCommand::new), new Verb("doctor", Doctor::new), new Verb("trace", Trace::new), new Verb("events", Events::new), new Verb("watch", Watch::new), new Noun("neigh", "Inspect ARP/ND neighbours.", CommandTree::neigh)),
-new Section("Load balancing", new Noun("lb", "Manage load balancers (named groups of VIPs).", CommandTree::lb), new Noun("listener", "Manage listeners (VIP, protocol and port).", CommandTree::listener), new Noun("pool", "Manage pools and their slot tables.", CommandTree::pool), new Noun("member", "Manage pool members (backend servers).", CommandTree::member), new Noun("monitor", "Manage health monitors.", CommandTree::monitor), new Noun("segment", "Manage segments (member networks).", CommandTree::segment)),
-new Section("Manifests", new Verb("apply", Apply::new), new Verb("diff", Diff::new), new Verb("export", Export::new), new Verb("schema", Schema::new)),
-new Section("History", new Verb("history", History::new), new Verb("undo", Undo::new), new Verb("audit", Audit::new)),
-new Section("Cluster administration", new Noun("cluster", "Inspect and manage the cluster.", CommandTree::cluster), new Noun("node", "Manage cluster nodes.", CommandTree::node), new Verb("backup", Backup::new), new Noun("ca", "Manage the CA and issue certificates.", CommandTree::ca)),
-new Section("Other", new Noun("config", "Manage saved cluster connections.", CommandTree::config), new Verb("completion", Completion::new), new Noun("maglev", "Analyse slot tables offline.", CommandTree::maglev), new Noun("dev", "Inject faults into an 'lbnode dev' cluster.", CommandTree::dev)));
+    private static final List<Section> SECTIONS = List.of(
+            new Section(
+                    "Status and troubleshooting",
+                    Verb.withoutArguments("status", StatusCommand::new),
+                    new Verb("doctor", Doctor::new),
+                    new Verb("trace", Trace::new),
+                    new Verb("events", Events::new),
+                    new Verb("watch", Watch::new),
+                    new Noun("neigh", "Inspect ARP/ND neighbours.", CommandTree::neigh)),
+            new Section(
+                    "Load balancing",
+                    new Noun("lb", "Manage load balancers (named groups of VIPs).", CommandTree::lb),
+                    new Noun("listener", "Manage listeners (VIP, protocol and port).", CommandTree::listener),
+                    new Noun("pool", "Manage pools and their slot tables.", CommandTree::pool),
+                    new Noun("member", "Manage pool members (backend servers).", CommandTree::member),
+                    new Noun("monitor", "Manage health monitors.", CommandTree::monitor),
+                    new Noun("segment", "Manage segments (member networks).", CommandTree::segment)),
+            new Section(
+                    "Manifests",
+                    new Verb("apply", Apply::new),
+                    new Verb("diff", Diff::new),
+                    new Verb("export", Export::new),
+                    new Verb("schema", Schema::new)),
+            new Section(
+                    "History",
+                    new Verb("history", History::new),
+                    new Verb("undo", Undo::new),
+                    new Verb("audit", Audit::new)),
+            new Section(
+                    "Cluster administration",
+                    new Noun("cluster", "Inspect and manage the cluster.", CommandTree::cluster),
+                    new Noun("node", "Manage cluster nodes.", CommandTree::node),
+                    new Verb("backup", Backup::new),
+                    new Noun("ca", "Manage the CA and issue certificates.", CommandTree::ca)),
+            new Section(
+                    "Other",
+                    new Noun("config", "Manage saved cluster connections.", CommandTree::config),
+                    new Verb("completion", Completion::new),
+                    new Noun("maglev", "Analyse slot tables offline.", CommandTree::maglev),
+                    new Noun("dev", "Inject faults into an 'lbnode dev' cluster.", CommandTree::dev)));
 
     private static final List<Entry> ENTRIES =
             SECTIONS.stream().flatMap(section -> section.entries().stream()).toList();
 
     private CommandTree() {}
 
-private static List<Verb> neigh() {
-return List.of(new Verb("list", NeighbourList::new));
-}
+    private static List<Verb> neigh() {
+        return List.of(new Verb("list", NeighbourList::new));
+    }
 
-private static List<Verb> lb() {
-return List.of(new Verb("list", new LoadBalancerType()::listCommand), new Verb("show", new LoadBalancerType()::showCommand), new Verb("create", LbCreate::new), new Verb("set", LbSet::new), new Verb("delete", LbDelete::new));
-}
+    private static List<Verb> lb() {
+        return List.of(
+                new Verb("list", new LoadBalancerType()::listCommand),
+                new Verb("show", new LoadBalancerType()::showCommand),
+                new Verb("create", LbCreate::new),
+                new Verb("set", LbSet::new),
+                new Verb("delete", LbDelete::new));
+    }
 
-private static List<Verb> listener() {
-return List.of(new Verb("list", new ListenerType()::listCommand), new Verb("show", new ListenerType()::showCommand), new Verb("create", ListenerCreate::new), new Verb("set", ListenerSet::new), new Verb("delete", ListenerDelete::new), new Verb("when-empty", ListenerWhenEmpty::new), new Verb("stats", ListenerStats::new));
-}
+    private static List<Verb> listener() {
+        return List.of(
+                new Verb("list", new ListenerType()::listCommand),
+                new Verb("show", new ListenerType()::showCommand),
+                new Verb("create", ListenerCreate::new),
+                new Verb("set", ListenerSet::new),
+                new Verb("delete", ListenerDelete::new),
+                new Verb("when-empty", ListenerWhenEmpty::new),
+                new Verb("stats", ListenerStats::new));
+    }
 
-private static List<Verb> pool() {
-return List.of(new Verb("list", new PoolType()::listCommand), new Verb("show", new PoolType()::showCommand), new Verb("create", PoolCreate::new), new Verb("set", PoolSet::new), new Verb("delete", PoolDelete::new), new Verb("slots", PoolSlots::new), new Verb("plan", PoolPlan::new), new Verb("wait", PoolWait::new), new Verb("guards", PoolGuardsCommand::new), new Verb("override", PoolOverride::new), new Verb("min-eligible", PoolMinEligible::new), new Verb("history", PoolHistory::new), new Verb("diff", PoolDiff::new), new Verb("rollback", PoolRollback::new), new Verb("compact", PoolCompact::new), new Verb("upgrade", PoolUpgrade::new));
-}
+    private static List<Verb> pool() {
+        return List.of(
+                new Verb("list", new PoolType()::listCommand),
+                new Verb("show", new PoolType()::showCommand),
+                new Verb("create", PoolCreate::new),
+                new Verb("set", PoolSet::new),
+                new Verb("delete", PoolDelete::new),
+                new Verb("slots", PoolSlots::new),
+                new Verb("plan", PoolPlan::new),
+                new Verb("wait", PoolWait::new),
+                new Verb("guards", PoolGuardsCommand::new),
+                new Verb("override", PoolOverride::new),
+                new Verb("min-eligible", PoolMinEligible::new),
+                new Verb("history", PoolHistory::new),
+                new Verb("diff", PoolDiff::new),
+                new Verb("rollback", PoolRollback::new),
+                new Verb("compact", PoolCompact::new),
+                new Verb("upgrade", PoolUpgrade::new));
+    }
 
-private static List<Verb> member() {
-return List.of(new Verb("list", MemberList::new), new Verb("show", MemberShow::new), new Verb("create", MemberCreate::new), new Verb("set", MemberSet::new), new Verb("delete", MemberDelete::new), new Verb("drain", MemberDrain::new), new Verb("enable", MemberEnable::new), new Verb("weight", MemberWeight::new), new Verb("ramp", MemberRamp::new), new Verb("hold", MemberHoldCommand::new), new Verb("release", MemberRelease::new), new Verb("replace", MemberReplace::new), new Verb("set-mac", MemberSetMac::new), new Verb("explain", MemberExplain::new), new Verb("stats", MemberStats::new));
-}
+    private static List<Verb> member() {
+        return List.of(
+                new Verb("list", MemberList::new),
+                new Verb("show", MemberShow::new),
+                new Verb("create", MemberCreate::new),
+                new Verb("set", MemberSet::new),
+                new Verb("delete", MemberDelete::new),
+                new Verb("drain", MemberDrain::new),
+                new Verb("enable", MemberEnable::new),
+                new Verb("weight", MemberWeight::new),
+                new Verb("ramp", MemberRamp::new),
+                new Verb("hold", MemberHoldCommand::new),
+                new Verb("release", MemberRelease::new),
+                new Verb("replace", MemberReplace::new),
+                new Verb("set-mac", MemberSetMac::new),
+                new Verb("explain", MemberExplain::new),
+                new Verb("stats", MemberStats::new));
+    }
 
-private static List<Verb> monitor() {
-return List.of(new Verb("list", new HealthMonitorType()::listCommand), new Verb("show", new HealthMonitorType()::showCommand), new Verb("set", MonitorSet::new));
-}
+    private static List<Verb> monitor() {
+        return List.of(
+                new Verb("list", new HealthMonitorType()::listCommand),
+                new Verb("show", new HealthMonitorType()::showCommand),
+                new Verb("set", MonitorSet::new));
+    }
 
-private static List<Verb> segment() {
-return List.of(new Verb("list", new SegmentType()::listCommand), new Verb("show", new SegmentType()::showCommand), new Verb("create", SegmentCreate::new), new Verb("set", SegmentSet::new), new Verb("delete", SegmentDelete::new));
-}
+    private static List<Verb> segment() {
+        return List.of(
+                new Verb("list", new SegmentType()::listCommand),
+                new Verb("show", new SegmentType()::showCommand),
+                new Verb("create", SegmentCreate::new),
+                new Verb("set", SegmentSet::new),
+                new Verb("delete", SegmentDelete::new));
+    }
 
-private static List<Verb> cluster() {
-return List.of(Verb.withoutArguments("status", ClusterStatus::new), new Verb("nodes", ClusterNodes::new), new Verb("leader", ClusterLeader::new), new Verb("transfer-leader", ClusterTransferLeader::new), new Verb("slot-function", ClusterSlotFunction::new), new Verb("recover", ClusterRecover::new));
-}
+    private static List<Verb> cluster() {
+        return List.of(
+                Verb.withoutArguments("status", ClusterStatus::new),
+                new Verb("nodes", ClusterNodes::new),
+                new Verb("leader", ClusterLeader::new),
+                new Verb("transfer-leader", ClusterTransferLeader::new),
+                new Verb("slot-function", ClusterSlotFunction::new),
+                new Verb("recover", ClusterRecover::new));
+    }
 
-private static List<Verb> node() {
-return List.of(new Verb("list", ClusterNodes::new), new Verb("add", NodeAdd::new), new Verb("remove", NodeRemove::new), new Verb("replace", NodeReplace::new), new Verb("promote", NodeSetRole.Promote::new), new Verb("demote", NodeSetRole.Demote::new), new Verb("maintenance", NodeMaintenanceCommand::new), new Verb("drops", NodeDrops::new));
-}
+    private static List<Verb> node() {
+        return List.of(
+                new Verb("list", ClusterNodes::new),
+                new Verb("add", NodeAdd::new),
+                new Verb("remove", NodeRemove::new),
+                new Verb("replace", NodeReplace::new),
+                new Verb("promote", NodeSetRole.Promote::new),
+                new Verb("demote", NodeSetRole.Demote::new),
+                new Verb("maintenance", NodeMaintenanceCommand::new),
+                new Verb("drops", NodeDrops::new));
+    }
 
-private static List<Verb> ca() {
-return List.of(new Verb("init", CaInit::new), new Verb("issue", CaIssue::new), new Verb("renew", CaRenew::new), new Verb("request", CaRequest::new));
-}
+    private static List<Verb> ca() {
+        return List.of(
+                new Verb("init", CaInit::new),
+                new Verb("issue", CaIssue::new),
+                new Verb("renew", CaRenew::new),
+                new Verb("request", CaRequest::new));
+    }
 
-private static List<Verb> config() {
-return List.of(new Verb("list", ConfigList::new), new Verb("show", ConfigShow::new), new Verb("set-context", ConfigSetContext::new), new Verb("use-context", ConfigUseContext::new), new Verb("delete-context", ConfigDeleteContext::new));
-}
+    private static List<Verb> config() {
+        return List.of(
+                new Verb("list", ConfigList::new),
+                new Verb("show", ConfigShow::new),
+                new Verb("set-context", ConfigSetContext::new),
+                new Verb("use-context", ConfigUseContext::new),
+                new Verb("delete-context", ConfigDeleteContext::new));
+    }
 
-private static List<Verb> maglev() {
-return List.of(new Verb("simulate", MaglevSimulate::new));
-}
+    private static List<Verb> maglev() {
+        return List.of(new Verb("simulate", MaglevSimulate::new));
+    }
 
-private static List<Verb> dev() {
-return List.of(new Verb("fail", DevFail::new), new Verb("freeze", DevFreeze::new), new Verb("heal", DevHeal::new), new Verb("faults", DevFaults::new));
-}
-
+    private static List<Verb> dev() {
+        return List.of(
+                new Verb("fail", DevFail::new),
+                new Verb("freeze", DevFreeze::new),
+                new Verb("heal", DevHeal::new),
+                new Verb("faults", DevFaults::new));
+    }
 
     /** Returns the names of the top-level commands under each heading of the help. */
     static SequencedMap<String, List<String>> sections() {
@@ -247,7 +358,8 @@ return List.of(new Verb("fail", DevFail::new), new Verb("freeze", DevFreeze::new
                 ? !containsCommand(words.getFirst())
                 : words.size() > 1
                         && !words.get(1).startsWith("-")
-                        && noun.get().verbs().get().stream().noneMatch(verb -> verb.name().equals(words.get(1)));
+                        && noun.get().verbs().get().stream()
+                                .noneMatch(verb -> verb.name().equals(words.get(1)));
     }
 
     private static Optional<Noun> noun(String name) {

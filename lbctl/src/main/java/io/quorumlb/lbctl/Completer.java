@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl;
 
-import io.quorumlb.lbctl.object.ObjectNames;
 import io.quorumlb.lbctl.context.ConnectionSettings;
+import io.quorumlb.lbctl.object.ObjectNames;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Console;
@@ -96,7 +96,7 @@ final class Completer {
             pending = optionWithValue(word);
         } else if (command.subcommands().containsKey(word)) {
             command = command.subcommands().get(word).getCommandSpec();
-        } else if (!word.equals("help") || command.subcommands().isEmpty()) {
+        } else if (!word.equals("help") || command.userObject() != null) {
             position++;
         }
     }
@@ -154,8 +154,8 @@ final class Completer {
 
     private Stream<String> values(ArgSpec argument, String typed) {
         List<String> labels = List.of(argument.paramLabel().split("[| ]", -1));
-        List<String> values =
-                new ArrayList<>(labels.stream().filter(LITERAL.asMatchPredicate()).toList());
+        List<String> values = new ArrayList<>(
+                labels.stream().filter(LITERAL.asMatchPredicate()).toList());
         Iterable<String> constants = argument.completionCandidates();
         if (values.isEmpty() && constants != null) {
             return StreamSupport.stream(constants.spliterator(), false).map(EnumNames::lower);

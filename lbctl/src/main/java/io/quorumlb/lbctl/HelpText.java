@@ -88,7 +88,10 @@ final class HelpText {
         text.append("\nExamples:\n");
         for (int i = 0; i < lines.size(); i++) {
             boolean separated = i > 0 && lines.get(i).startsWith("#");
-            text.append(separated ? "\n" : "").append(INDENT).append(lines.get(i)).append('\n');
+            text.append(separated ? "\n" : "")
+                    .append(INDENT)
+                    .append(lines.get(i))
+                    .append('\n');
         }
     }
 

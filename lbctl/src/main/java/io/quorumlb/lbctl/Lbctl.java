@@ -14,10 +14,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import picocli.CommandLine;
-import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
@@ -33,7 +31,14 @@ final class Lbctl {
         CommandSpec line = CommandSpec.create().name("lbctl");
         line.usageMessage()
                 .description("Inspect and manage a quorumlb cluster through any of its nodes.")
-                .footer("# Check every service", "lbctl status", "# Take a member out of service", "lbctl member drain web/be1", "# Preview a manifest, then apply it", "lbctl diff -f site.yaml", "lbctl apply -f site.yaml");
+                .footer(
+                        "# Check every service",
+                        "lbctl status",
+                        "# Take a member out of service",
+                        "lbctl member drain web/be1",
+                        "# Preview a manifest, then apply it",
+                        "lbctl diff -f site.yaml",
+                        "lbctl apply -f site.yaml");
         options.specs().forEach(line::addOption);
         line.addOption(OptionSpec.builder("-V", "--version")
                 .type(boolean.class)
@@ -57,10 +62,10 @@ final class Lbctl {
      */
     static int run(String[] args, Console console) {
         if (args.length == 3 && args[0].equals(Completer.COMMAND)) {
-Completer.run(args[1], args[2], console);
-return (console.flush() ? ExitCode.SUCCESS : ExitCode.UNKNOWN).status();
-}
-int status = runOnce(CommandTree.rewriteHelpCommand(args), console);
+            Completer.run(args[1], args[2], console);
+            return (console.flush() ? ExitCode.SUCCESS : ExitCode.UNKNOWN).status();
+        }
+        int status = runOnce(CommandTree.rewriteHelpCommand(args), console);
         if (console.flush()) {
             return status;
         }
@@ -86,7 +91,7 @@ int status = runOnce(CommandTree.rewriteHelpCommand(args), console);
     static CommandLine fullCommandLine() {
         CommandLine line = root(new GlobalOptions());
         CommandTree.addAll(line);
-return line;
+        return line;
     }
 
     private static int execute(
@@ -102,7 +107,6 @@ return line;
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 // A --reason may start with @.
                 .setExpandAtFiles(false)
-                
                 .setParameterExceptionHandler((failure, _) -> usageErrorHandler.applyAsInt(failure))
                 .setExecutionStrategy(parsed -> execute(parsed, session, console))
                 .execute(args);
@@ -110,14 +114,14 @@ return line;
 
     private static int execute(ParseResult parsed, Session session, Console console) {
         CommandLine last = parsed.asCommandLineList().getLast();
-if (parsed.asCommandLineList().stream().anyMatch(CommandLine::isUsageHelpRequested)) {
-console.out().print(HelpText.of(last.getCommandSpec()));
-return ExitCode.SUCCESS.status();
-}
-if (parsed.isVersionHelpRequested()) {
-console.out().println("lbctl " + version());
-return ExitCode.SUCCESS.status();
-}
+        if (parsed.asCommandLineList().stream().anyMatch(CommandLine::isUsageHelpRequested)) {
+            console.out().print(HelpText.of(last.getCommandSpec()));
+            return ExitCode.SUCCESS.status();
+        }
+        if (parsed.isVersionHelpRequested()) {
+            console.out().println("lbctl " + version());
+            return ExitCode.SUCCESS.status();
+        }
         if (!(last.getCommand() instanceof SessionCommand command)) {
             throw new ParameterException(last, "missing command");
         }
@@ -140,7 +144,8 @@ return ExitCode.SUCCESS.status();
     }
 
     /** Returns the version from the jar manifest. */
-private static String version() {
-return Optional.ofNullable(Lbctl.class.getPackage().getImplementationVersion()).orElse("development");
-}
+    private static String version() {
+        return Optional.ofNullable(Lbctl.class.getPackage().getImplementationVersion())
+                .orElse("development");
+    }
 }

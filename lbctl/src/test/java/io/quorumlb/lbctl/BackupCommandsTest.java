@@ -69,11 +69,16 @@ class BackupCommandsTest {
     }
 
     /** Returns a complete backup in one response. */
-static BackupResponse response() throws IOException {
-return BackupResponse.newBuilder().setClusterId("shop").setAnsweredBy("n2").setDigest(BackupFile.digest(STATE.toByteArray())).setPart(compressed(STATE)).build();
-}
+    static BackupResponse response() throws IOException {
+        return BackupResponse.newBuilder()
+                .setClusterId("shop")
+                .setAnsweredBy("n2")
+                .setDigest(BackupFile.digest(STATE.toByteArray()))
+                .setPart(compressed(STATE))
+                .build();
+    }
 
-private void answers(ClusterSnapshot state, String caveat) throws IOException {
+    private void answers(ClusterSnapshot state, String caveat) throws IOException {
         ByteString content = compressed(state);
         BackupResponse head = BackupResponse.newBuilder()
                 .setAnsweredBy("n2")

@@ -30,10 +30,15 @@ record CommandResult(int status, String out, String err) {
     }
 
     static CommandResult with(Map<String, String> environment, Console.Colour colour, String line) {
-return of(environment, colour, List.of(line.split(" ")).stream().filter(word -> !word.isEmpty()).toArray(String[]::new));
-}
+        return of(
+                environment,
+                colour,
+                List.of(line.split(" ")).stream()
+                        .filter(word -> !word.isEmpty())
+                        .toArray(String[]::new));
+    }
 
-static CommandResult of(Map<String, String> environment, Console.Colour colour, String... arguments) {
+    static CommandResult of(Map<String, String> environment, Console.Colour colour, String... arguments) {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
         int status = Lbctl.run(

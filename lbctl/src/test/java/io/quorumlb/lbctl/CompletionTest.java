@@ -1,5 +1,10 @@
 package io.quorumlb.lbctl;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.grpc.Status;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -12,6 +17,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -19,11 +25,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import java.nio.file.attribute.PosixFilePermissions;
 
 class CompletionTest {
     /** A silent timeout would make these tests depend on the load of the host. */
@@ -35,7 +36,11 @@ class CompletionTest {
             .answers("ListListeners", ObjectSamples.listeners())
             .answers("ListLoadBalancers", ObjectSamples.loadBalancers())
             .answers("ListSegments", ObjectSamples.segments())
-            .answers("ListNodes", ListNodesResponse.newBuilder().addNodes(ClusterNode.newBuilder().setId("n1")).build());
+            .answers(
+                    "ListNodes",
+                    ListNodesResponse.newBuilder()
+                            .addNodes(ClusterNode.newBuilder().setId("n1"))
+                            .build());
 
     @TempDir
     Path home = Path.of("");
@@ -51,7 +56,12 @@ class CompletionTest {
     }
 
     private static String run(Map<String, String> environment, String line) {
-        CommandResult result = CommandResult.of(environment, Console.Colour.OFF, Completer.COMMAND, line, ShellWords.split(line).getLast())
+        CommandResult result = CommandResult.of(
+                        environment,
+                        Console.Colour.OFF,
+                        Completer.COMMAND,
+                        line,
+                        ShellWords.split(line).getLast())
                 .endsWith(ExitCode.SUCCESS);
         assertEquals("", result.err());
         return String.join(" ", result.out().lines().toList());
@@ -96,8 +106,13 @@ class CompletionTest {
     @Test
     void namesComeFromTheContextOnTheLine() {
         Map<String, String> environment = Map.of("HOME", home.toString());
-        CommandResult.with(environment, Console.Colour.OFF, "config set-context first --endpoints unix:" + home.resolve("none.sock")).endsWith(ExitCode.SUCCESS);
-        CommandResult.with(environment, Console.Colour.OFF, "config set-context lab --endpoints " + node.endpoint()).endsWith(ExitCode.SUCCESS);
+        CommandResult.with(
+                        environment,
+                        Console.Colour.OFF,
+                        "config set-context first --endpoints unix:" + home.resolve("none.sock"))
+                .endsWith(ExitCode.SUCCESS);
+        CommandResult.with(environment, Console.Colour.OFF, "config set-context lab --endpoints " + node.endpoint())
+                .endsWith(ExitCode.SUCCESS);
 
         assertEquals("first lab", run(environment, "lbctl status --context "));
         assertEquals("lab", run(environment, "lbctl config use-context l"));
@@ -116,7 +131,11 @@ class CompletionTest {
     void failuresOfferNothingAndPrintNothing() {
         try (var silent = new FakeNode().neverAnswers("ListPools");
                 var denying = new FakeNode().fails("ListPools", Status.PERMISSION_DENIED)) {
-            for (String option : List.of("--endpoints " + silent.endpoint(), "--endpoints " + denying.endpoint(), "--endpoints n1", "--timeout soon")) {
+            for (String option : List.of(
+                    "--endpoints " + silent.endpoint(),
+                    "--endpoints " + denying.endpoint(),
+                    "--endpoints n1",
+                    "--timeout soon")) {
                 assertEquals("", complete("lbctl %s pool show ".formatted(option)), option);
             }
         }
@@ -144,7 +163,11 @@ class CompletionTest {
                 lbctl apply --reason '$(touch evaluated)' -f si\t
                 """.formatted(options), "bash", "--norc", "-i");
 
-        assertEquals(List.of(options + " member drain web/be2 --wait=installed", "apply --reason $(touch evaluated) -f site.yaml"), ran);
+        assertEquals(
+                List.of(
+                        options + " member drain web/be2 --wait=installed",
+                        "apply --reason $(touch evaluated) -f site.yaml"),
+                ran);
         assertFalse(Files.exists(home.resolve("evaluated")));
     }
 
@@ -154,19 +177,30 @@ class CompletionTest {
         String options = "--timeout 120s --endpoints " + node.endpoint();
 
         // The line editor of zsh needs a terminal.
-        List<String> ran = type("zsh", """
+        List<String> ran = type(
+                "zsh",
+                """
                 autoload -U compinit && compinit -u -D && source ./completion
                 lbctl %s member drain w\tbe2 --wait=ins\t
                 exit
-                """.formatted(options), "zsh", "-f", "-c", "zmodload zsh/zpty; keys=$(cat); zpty shell zsh -f -i; zpty -w shell $keys; zpty -r shell");
+                """.formatted(options),
+                "zsh",
+                "-f",
+                "-c",
+                "zmodload zsh/zpty; keys=$(cat); zpty shell zsh -f -i; zpty -w shell $keys; zpty -r shell");
 
         assertEquals(List.of(options + " member drain web/be2 --wait=installed"), ran);
     }
 
     /** Types keys into an interactive shell and returns the completed lbctl command lines, which are recorded instead of run. */
     private List<String> type(String shell, String keys, String... command) throws IOException, InterruptedException {
-        Files.writeString(home.resolve("completion"), CommandResult.line("completion " + shell).endsWith(ExitCode.SUCCESS).out());
-        Path launcher = Files.writeString(home.resolve("lbctl"), """
+        Files.writeString(
+                home.resolve("completion"),
+                CommandResult.line("completion " + shell)
+                        .endsWith(ExitCode.SUCCESS)
+                        .out());
+        Path launcher = Files.writeString(
+                home.resolve("lbctl"), """
                 #!/bin/sh
                 [ "$1" != __complete ] || exec "%s/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC %s "$@"
                 echo "$*" >> ran
@@ -177,7 +211,16 @@ class CompletionTest {
                 .redirectInput(Files.writeString(home.resolve("keys"), keys).toFile())
                 .redirectErrorStream(true);
         builder.environment().clear();
-        builder.environment().putAll(Map.of("HOME", home.toString(), "PATH", home + ":/usr/bin:/bin", "TERM", "dumb", "CLASSPATH", System.getProperty("java.class.path")));
+        builder.environment()
+                .putAll(Map.of(
+                        "HOME",
+                        home.toString(),
+                        "PATH",
+                        home + ":/usr/bin:/bin",
+                        "TERM",
+                        "dumb",
+                        "CLASSPATH",
+                        System.getProperty("java.class.path")));
         Process process = builder.start();
         String screen = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         process.waitFor();

@@ -174,12 +174,12 @@ final class FakeNode implements AutoCloseable {
     }
 
     /** Discards all scripted responses. */
-FakeNode reset() {
-answers.clear();
-return this;
-}
+    FakeNode reset() {
+        answers.clear();
+        return this;
+    }
 
-FakeNode answers(String method, Message response) {
+    FakeNode answers(String method, Message response) {
         return prepare(method, new Answer.Response(response));
     }
 

@@ -241,8 +241,8 @@ class GuardCommandsTest {
         CommandResult.at(node, "-o wide pool history web --limit 3")
                 .endsWith(ExitCode.SUCCESS)
                 .writes("""
-                GENERATION  REVISION  TIME  CAUSE   ELIGIBLE  REASON                      DIGEST
-                         8        17  -     health       3/4  be1 down (seen by 3 nodes)  abababababababab
+                GENERATION  REVISION  TIME  CAUSE   ELIGIBLE  REASON                      SEEN BY         DIGEST
+                         8        17  -     health       3/4  be1 down (seen by 3 nodes)  be1 down by n2  abababababababab
 
                 evidence for generation 8:
                 be1: n2 observed it down for 1.2s (timeout after 500 ms)
@@ -265,6 +265,6 @@ class GuardCommandsTest {
         members.getMembersBuilder(0).setHeldDown("flapping, penalty 5000");
         node.answers("ListMembers", members.build());
         CommandResult listed = CommandResult.at(node, "member list").endsWith(ExitCode.SUCCESS);
-        assertTrue(listed.out().contains("(held_down: flapping, penalty 5000)"), listed.out());
+        assertTrue(listed.out().contains("web/be1: held down: flapping, penalty 5000\n"), listed.out());
     }
 }

@@ -1,5 +1,8 @@
 package io.quorumlb.lbctl;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.ExitCode;
 import java.util.List;
@@ -10,8 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class HelpTest {
     /** Matches the arguments of an example, up to a redirection or the end of a process substitution. */
@@ -35,7 +36,9 @@ class HelpTest {
                     .filter(line -> !line.startsWith("# "))
                     .map(this::parse)
                     .toList();
-            assertTrue(called.stream().anyMatch(name -> (name + " ").startsWith(command.name() + " ")), command.name() + " has no example");
+            assertTrue(
+                    called.stream().anyMatch(name -> (name + " ").startsWith(command.name() + " ")),
+                    command.name() + " has no example");
         });
     }
 
@@ -43,7 +46,9 @@ class HelpTest {
     private String parse(String example) {
         Matcher arguments = EXAMPLE.matcher(example);
         assertTrue(arguments.matches(), example);
-        CommandLine last = lbctl.parseArgs(ShellWords.split(arguments.group(1)).toArray(String[]::new)).asCommandLineList().getLast();
+        CommandLine last = lbctl.parseArgs(ShellWords.split(arguments.group(1)).toArray(String[]::new))
+                .asCommandLineList()
+                .getLast();
         assertTrue(last.getSubcommands().isEmpty(), example);
         return last.getCommandSpec().qualifiedName();
     }
@@ -52,16 +57,23 @@ class HelpTest {
     void helpFitsTheTerminalAndEndsWithTheGlobalOptions() {
         commands().forEach(command -> {
             List<String> lines = HelpText.of(command.spec()).lines().toList();
-            assertEquals(List.of(), lines.stream().filter(line -> line.length() > Page.COLUMNS || line.contains("%%")).toList(), command.name());
-            List<String> headings = lines.stream().filter(line -> line.matches("\\S.*:")).toList();
+            assertEquals(
+                    List.of(),
+                    lines.stream()
+                            .filter(line -> line.length() > Page.COLUMNS || line.contains("%%"))
+                            .toList(),
+                    command.name());
+            List<String> headings =
+                    lines.stream().filter(line -> line.matches("\\S.*:")).toList();
             assertTrue(headings.getLast().startsWith("Global options"), command.name());
         });
     }
 
     @Test
     void everyArgumentIsDescribed() {
-        commands().forEach(command -> Stream.concat(command.arguments().stream(), command.options().stream())
-                .forEach(item -> assertTrue(item.description().endsWith("."), command.name() + " " + item)));
+        commands()
+                .forEach(command -> Stream.concat(command.arguments().stream(), command.options().stream())
+                        .forEach(item -> assertTrue(item.description().endsWith("."), command.name() + " " + item)));
     }
 
     @ParameterizedTest

@@ -1,13 +1,13 @@
 package io.quorumlb.lbctl;
 
+import io.quorumlb.lbctl.CommandHelp.Item;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.testing.GeneratedFile;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import io.quorumlb.testing.GeneratedFile;
-import io.quorumlb.lbctl.CommandHelp.Item;
 
 /** Generates the lbctl reference from the picocli model. */
 class LbctlReferenceTest {
@@ -32,12 +32,22 @@ class LbctlReferenceTest {
     @Test
     void referenceIsCurrent() {
         page.append("\n## Commands\n");
-        CommandTree.sections().forEach((heading, names) -> index(heading, root.subcommands().stream().filter(command -> names.contains(command.spec().name())).toList()));
+        CommandTree.sections()
+                .forEach((heading, names) -> index(
+                        heading,
+                        root.subcommands().stream()
+                                .filter(command -> names.contains(command.spec().name()))
+                                .toList()));
         page.append("\n## Global options\n\nThese options are valid before or after the command.\n");
         table("Option", root.options());
         page.append("\n## Exit codes\n\nA command's description notes any more specific meaning.\n");
-        table("Code", Arrays.stream(ExitCode.values()).map(code -> new Item(Integer.toString(code.status()), code.meaning())).toList());
-        page.append("\n## Environment variables\n\nAn option overrides its variable, and a variable overrides the context.\n");
+        table(
+                "Code",
+                Arrays.stream(ExitCode.values())
+                        .map(code -> new Item(Integer.toString(code.status()), code.meaning()))
+                        .toList());
+        page.append(
+                "\n## Environment variables\n\nAn option overrides its variable, and a variable overrides the context.\n");
         table("Variable", variables());
         root.subcommands().forEach(command -> command(command, "##"));
         GeneratedFile.assertCurrent("docs/reference/lbctl.md", page.toString());
@@ -46,13 +56,20 @@ class LbctlReferenceTest {
     private List<Item> variables() {
         List<Item> variables = new ArrayList<>();
         for (Item option : root.options()) {
-            VARIABLE.matcher(option.description()).results().forEach(variable -> variables.add(new Item(variable.group(), "Default for %s.".formatted(option.syntax().split(" ", -1)[0]))));
+            VARIABLE.matcher(option.description())
+                    .results()
+                    .forEach(variable -> variables.add(new Item(
+                            variable.group(),
+                            "Default for %s.".formatted(option.syntax().split(" ", -1)[0]))));
         }
         variables.addAll(List.of(
-                new Item("XDG_CONFIG_HOME", "Contexts are saved in lbctl/config.yaml under this directory. Default: $HOME/.config. Without that file, lbctl reads /etc/lbctl/config.yaml."),
+                new Item(
+                        "XDG_CONFIG_HOME",
+                        "Contexts are saved in lbctl/config.yaml under this directory. Default: $HOME/.config. Without that file, lbctl reads /etc/lbctl/config.yaml."),
                 new Item("NO_COLOR", "Disables colour if it is not empty."),
                 new Item("TERM", "Disables colour if it is unset or dumb."),
-                new Item("JAVA_HOME", "Java 25 runtime to use. The packages ignore it, because they include a runtime."),
+                new Item(
+                        "JAVA_HOME", "Java 25 runtime to use. The packages ignore it, because they include a runtime."),
                 new Item("LBCTL_JAVA_OPTS", "Additional JVM options.")));
         return variables;
     }
@@ -60,7 +77,11 @@ class LbctlReferenceTest {
     private void command(CommandHelp command, String level) {
         page.append("\n%s %s\n".formatted(level, command.name()));
         for (String paragraph : command.description()) {
-            page.append(paragraph.startsWith(" ") ? "\n- " + paragraph.strip().replaceFirst("(.*?) {2,}", "`$1`: ") : "\n" + markdown(paragraph)).append('\n');
+            page.append(
+                            paragraph.startsWith(" ")
+                                    ? "\n- " + paragraph.strip().replaceFirst("(.*?) {2,}", "`$1`: ")
+                                    : "\n" + markdown(paragraph))
+                    .append('\n');
         }
         if (!command.subcommands().isEmpty()) {
             index("Command", command.subcommands());
@@ -75,14 +96,18 @@ class LbctlReferenceTest {
 
     private void index(String heading, List<CommandHelp> commands) {
         page.append("\n| %s | Description |\n|---|---|\n".formatted(heading));
-        commands.forEach(command -> page.append("| [`%s`](#%s) | %s |\n".formatted(command.spec().name(), command.name().replace(' ', '-'), markdown(command.summary()))));
+        commands.forEach(command -> page.append("| [`%s`](#%s) | %s |\n"
+                .formatted(command.spec().name(), command.name().replace(' ', '-'), markdown(command.summary()))));
     }
 
     private void table(String heading, List<Item> items) {
         if (!items.isEmpty()) {
             page.append("\n| %s | Description |\n|---|---|\n".formatted(heading));
         }
-        items.forEach(item -> page.append("| `%s` | %s |\n".formatted(item.syntax().replace("|", "\\|"), markdown(item.description()).replace("|", "\\|"))));
+        items.forEach(item -> page.append("| `%s` | %s |\n"
+                .formatted(
+                        item.syntax().replace("|", "\\|"),
+                        markdown(item.description()).replace("|", "\\|"))));
     }
 
     /** Sets quoted commands and options as code, and escapes the characters that Markdown would interpret. */

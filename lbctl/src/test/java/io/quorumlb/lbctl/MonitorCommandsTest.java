@@ -173,7 +173,7 @@ class MonitorCommandsTest {
         Files.writeString(file, "web.example.com");
         CommandResult.at(node, "monitor set web --probe-ca " + file)
                 .endsWith(ExitCode.USAGE)
-                .says("the file contains no");
+                .says("no readable PEM certificate");
         assertEquals(List.of(), node.requests());
     }
 
@@ -181,7 +181,7 @@ class MonitorCommandsTest {
     void whatEachKindAsksIsListed() {
         node.answers("ListHealthMonitors", page("t1", "a", HTTPS + " expect_status: '200' expect_body: 'ok'"))
                 .answers("ListHealthMonitors", page("", "b", GRPC + " service: 'a.B'"));
-        String out = CommandResult.at(node, "monitor list")
+        String out = CommandResult.at(node, "monitor list -o wide")
                 .endsWith(ExitCode.SUCCESS)
                 .out();
         assertTrue(out.contains("/health expects 200 expects \"ok\" certificate from a system CA for a.example"), out);

@@ -8,15 +8,16 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
+import io.quorumlb.client.manifest.ManifestException;
 import io.quorumlb.client.manifest.ManifestReader;
 import io.quorumlb.client.manifest.ManifestWriter;
-import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.segment.SegmentCreate;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ChangeVerb;
 import io.quorumlb.proto.v1.Gateway;
+import io.quorumlb.proto.v1.GuardOverride;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ListListenersResponse;
 import io.quorumlb.proto.v1.ListMembersRequest;
@@ -31,6 +32,9 @@ import io.quorumlb.proto.v1.ObjectKind;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.PoolGuards;
 import io.quorumlb.proto.v1.Segment;
+import io.quorumlb.proto.v1.UpdateMemberRequest;
+import io.quorumlb.proto.v1.UpdatePoolRequest;
+import io.quorumlb.proto.v1.UpdatePoolResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -266,12 +270,62 @@ class ObjectCommandsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("sets")
     void setAsksForTheObjectAsItShouldBe(String line, String list, Message present, Message asked) {
-        node.answers(list, present).answers("Apply", DONE);
+        // A released node has no update RPCs.
+        node.answers(list, present)
+                .answers("Apply", DONE)
+                .fails("UpdatePool", Status.UNIMPLEMENTED)
+                .fails("UpdateMember", Status.UNIMPLEMENTED);
         CommandResult.at(node, line)
                 .endsWith(ExitCode.SUCCESS)
                 .writes("set pool web: min_eligible 1 -> 2\n1 change, revision 18\n");
-        assertEquals(2, node.requests().size());
-        assertEquals(asked, node.requests().getLast());
+        assertEquals(
+                List.of(asked),
+                node.requests().stream().filter(ApplyRequest.class::isInstance).toList());
+    }
+
+    @Test
+    void poolSetSendsTheChangedFieldsAndPrintsTheSameJsonAsApply() {
+        Pool overridden = web().setOverride(GuardOverride.newBuilder().setBaseGeneration(4))
+                .build();
+        node.answers(
+                        "ListPools",
+                        ListPoolsResponse.newBuilder()
+                                .setRevision(17)
+                                .addPools(overridden)
+                                .build())
+                .answers(
+                        "UpdatePool",
+                        UpdatePoolResponse.newBuilder()
+                                .setRevision(18)
+                                .addAllChanges(DONE.getChangesList())
+                                .build())
+                .fails("UpdatePool", Status.UNIMPLEMENTED)
+                .answers("Apply", DONE);
+        String line = "pool set web --min-eligible 2 --rise 4 --fall 3 --flap-limit 0 --unlabel old -o json";
+
+        String updated = CommandResult.at(node, line).endsWith(ExitCode.SUCCESS).out();
+
+        var request = (UpdatePoolRequest) node.requests().getLast();
+        assertEquals(
+                List.of("monitor.rise", "guards.flap_limit", "min_eligible", "labels"),
+                request.getUpdateMask().getPathsList());
+        assertEquals(17, request.getOptions().getExpectedRevision());
+        CommandResult.at(node, line).endsWith(ExitCode.SUCCESS).writes(updated);
+    }
+
+    @Test
+    void rejectedUpdateIsNotRetriedAsApply() {
+        node.answers(
+                        "ListMembers",
+                        ObjectSamples.members().toBuilder().removeMembers(1).build())
+                .fails("UpdateMember", Status.INVALID_ARGUMENT.withDescription("static_mac is a multicast address"));
+
+        CommandResult.at(node, "member set web/be1 --weight 0 --mac 01:00:00:00:00:01")
+                .endsWith(ExitCode.FAILURE)
+                .says("multicast");
+
+        var request = (UpdateMemberRequest) node.requests().getLast();
+        assertEquals(List.of("weight", "static_mac"), request.getUpdateMask().getPathsList());
     }
 
     @Test
@@ -287,8 +341,10 @@ class ObjectCommandsTest {
         assertEquals(site, ManifestReader.read("written", ManifestWriter.write(site)));
         for (String bad : List.of("[a]", "a", "{a: {b: c}}", "{a: [b]}", "{a: b, a: c}", "{[a]: b}")) {
             var failure = assertThrows(
-                    CommandFailure.class, () -> ManifestReader.read("f", "pools: [{labels: %s}]".formatted(bad)));
-            assertTrue(failure.message().startsWith("f:1: pools[0].labels"), failure.message());
+                    ManifestException.class, () -> ManifestReader.read("f", "pools: [{labels: %s}]".formatted(bad)));
+            assertTrue(
+                    String.valueOf(failure.getMessage()).startsWith("f:1: pools[0].labels"),
+                    String.valueOf(failure.getMessage()));
         }
     }
 }

@@ -242,7 +242,19 @@ class OperationCommandsTest {
                         halfUpgraded(),
                         ExitCode.SUCCESS,
                         "half-upgraded.txt"),
-                Arguments.of("cluster status -o wide", "GetClusterStatus", Samples.troubled(), ExitCode.UNKNOWN, "troubled-wide.txt"), Arguments.of("member list -o wide", "ListMembers", ObjectSamples.members(), ExitCode.SUCCESS, "members-wide.txt"), Arguments.of("pool diff web 5", "DiffGenerations", diff(), ExitCode.FAILURE, "diff.txt"),
+                Arguments.of(
+                        "cluster status -o wide",
+                        "GetClusterStatus",
+                        Samples.troubled(),
+                        ExitCode.UNKNOWN,
+                        "troubled-wide.txt"),
+                Arguments.of(
+                        "member list -o wide",
+                        "ListMembers",
+                        ObjectSamples.members(),
+                        ExitCode.SUCCESS,
+                        "members-wide.txt"),
+                Arguments.of("pool diff web 5", "DiffGenerations", diff(), ExitCode.FAILURE, "diff.txt"),
                 Arguments.of("pool history web", "ListGenerations", history(), ExitCode.SUCCESS, "history.txt"),
                 Arguments.of(
                         "pool rollback web 5 --dry-run", "RollbackPool", planned(), ExitCode.SUCCESS, "rollback.txt"),

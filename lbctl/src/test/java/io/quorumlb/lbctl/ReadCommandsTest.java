@@ -51,7 +51,7 @@ class ReadCommandsTest {
                         "cluster status", "GetClusterStatus", Samples.converged(), ExitCode.SUCCESS, "converged.txt"),
                 Arguments.of(
                         "cluster status", "GetClusterStatus", Samples.troubled(), ExitCode.UNKNOWN, "troubled.txt"),
-                 Arguments.of("pool list", "ListPools", ObjectSamples.pools(), ExitCode.SUCCESS, "pools.txt"),
+                Arguments.of("pool list", "ListPools", ObjectSamples.pools(), ExitCode.SUCCESS, "pools.txt"),
                 Arguments.of("pool slots web", "GetPoolSlots", Samples.slots(), ExitCode.SUCCESS, "slots.txt"),
                 Arguments.of("pool slots odd", "GetPoolSlots", Samples.oddSlots(), ExitCode.SUCCESS, "odd-slots.txt"),
                 Arguments.of("member list", "ListMembers", ObjectSamples.members(), ExitCode.SUCCESS, "members.txt"),

@@ -1,11 +1,11 @@
 package io.quorumlb.lbctl;
 
-import io.quorumlb.lbctl.output.Page;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.DurationText;
+import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Palette;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.pool.SlotBalance;
@@ -28,23 +28,27 @@ class TableTest {
     }
 
     @Test
-void defaultFormOmitsWideColumnsTruncatesTextAndShowsNotes() {
-Table table = new Table("NAME", ">ID", "TEXT").wideOnly("ID").truncate("TEXT");
-table.row(Cell.of("a"), Cell.of(7), Cell.of("x".repeat(200)));
-table.note("a: see ID", Cell.Tone.WARNING);
-assertEquals(List.of("NAME  TEXT", "a     " + "x".repeat(91) + "...", "a: see ID"), table.lines(PLAIN, Page.Width.NORMAL));
-assertEquals(List.of("NAME  ID  TEXT", "a      7  " + "x".repeat(200)), table.lines(PLAIN, Page.Width.WIDE));
-}
+    void defaultFormOmitsWideColumnsTruncatesTextAndShowsNotes() {
+        Table table = new Table("NAME", ">ID", "TEXT").wideOnly("ID").truncate("TEXT");
+        table.row(Cell.of("a"), Cell.of(7), Cell.of("x".repeat(200)));
+        table.note("a: see ID", Cell.Tone.WARNING);
+        assertEquals(
+                List.of("NAME  TEXT", "a     " + "x".repeat(91) + "...", "a: see ID"),
+                table.lines(PLAIN, Page.Width.NORMAL));
+        assertEquals(List.of("NAME  ID  TEXT", "a      7  " + "x".repeat(200)), table.lines(PLAIN, Page.Width.WIDE));
+    }
 
-@Test
-void namesAreNeverTruncated() {
-Table table = new Table("NAME", "TEXT").truncate("TEXT");
-table.row(Cell.of("n".repeat(120)), Cell.of("x".repeat(200)));
-assertEquals("n".repeat(120) + "  xxxxxxxxx...", table.lines(PLAIN, Page.Width.NORMAL).getLast());
-}
+    @Test
+    void namesAreNeverTruncated() {
+        Table table = new Table("NAME", "TEXT").truncate("TEXT");
+        table.row(Cell.of("n".repeat(120)), Cell.of("x".repeat(200)));
+        assertEquals(
+                "n".repeat(120) + "  xxxxxxxxx...",
+                table.lines(PLAIN, Page.Width.NORMAL).getLast());
+    }
 
-@Test
-void emptyTableIsItsHeading() {
+    @Test
+    void emptyTableIsItsHeading() {
         assertEquals(List.of("NAME  COUNT"), new Table("NAME", ">COUNT").lines(PLAIN, Page.Width.NORMAL));
     }
 

@@ -1,5 +1,8 @@
 package io.quorumlb.lbctl;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
@@ -8,6 +11,7 @@ import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.UpgradePoolResponse;
 import io.quorumlb.proto.v1.WaitForGenerationResponse;
+import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,9 +25,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.Arguments;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import io.quorumlb.testing.Repository;
 
 /** Checks that every default table fits the terminal with production-sized names, addresses and counters. */
 class TableWidthTest {
@@ -66,12 +67,21 @@ class TableWidthTest {
         measureLocalCommands();
 
         assertEquals(List.of(), tooWide);
-        assertEquals(List.of(), declaredTables().stream().filter(headings -> wideLines.stream().noneMatch(line -> line.startsWith(headings))).toList(), "tables without a sample in this test");
+        assertEquals(
+                List.of(),
+                declaredTables().stream()
+                        .filter(headings -> wideLines.stream().noneMatch(line -> line.startsWith(headings)))
+                        .toList(),
+                "tables without a sample in this test");
     }
 
     private static Stream<Arguments> otherTables() {
         return Stream.of(
-                sample("cluster recover", "GetClusterStatus", Samples.troubled().toBuilder(), "leaderless_millis: 720000"),
+                sample(
+                        "cluster recover",
+                        "GetClusterStatus",
+                        Samples.troubled().toBuilder(),
+                        "leaderless_millis: 720000"),
                 sample("pool show web", "ListPools", ObjectSamples.pools().toBuilder(), ""),
                 sample("pool guards database", "ListPools", ObjectSamples.pools().toBuilder(), ""),
                 sample("pool wait web", "WaitForGeneration", WaitForGenerationResponse.newBuilder(), """
@@ -92,22 +102,33 @@ class TableWidthTest {
     }
 
     private void measureLocalCommands() {
-        Function<String, CommandResult> local = line -> CommandResult.with(Map.of("HOME", home.toString()), Console.Colour.OFF, line);
-        local.apply("config set-context production --token-file /home/anna/.config/lbctl/production.token --endpoints https://lb-fra-1.example.org:7403,https://lb-fra-2.example.org:7403")
+        Function<String, CommandResult> local =
+                line -> CommandResult.with(Map.of("HOME", home.toString()), Console.Colour.OFF, line);
+        local.apply(
+                        "config set-context production --token-file /home/anna/.config/lbctl/production.token --endpoints https://lb-fra-1.example.org:7403,https://lb-fra-2.example.org:7403")
                 .endsWith(ExitCode.SUCCESS);
         measure("config list", local);
         measure("config show", local);
         measure("maglev simulate --slots 256 [2001:db8:20:100::1:11]:8443 [2001:db8:20:100::1:12]:8443", local);
         Path ca = home.resolve("ca");
         local.apply("ca init --ca " + ca).endsWith(ExitCode.SUCCESS);
-        measure("ca issue lb-fra-1 --replace --for node --address 2001:db8:10:100::1:11,lb-fra-1.example.org --ca " + ca, local);
+        measure(
+                "ca issue lb-fra-1 --replace --for node --address 2001:db8:10:100::1:11,lb-fra-1.example.org --ca "
+                        + ca,
+                local);
     }
 
     private void measure(String line, Function<String, CommandResult> lbctl) {
-        lbctl.apply(line).out().lines()
-                .filter(printed -> printed.length() > Page.COLUMNS && TABLE_LINE.matcher(printed).find())
+        lbctl.apply(line)
+                .out()
+                .lines()
+                .filter(printed -> printed.length() > Page.COLUMNS
+                        && TABLE_LINE.matcher(printed).find())
                 .forEach(printed -> tooWide.add(line + ":\n" + printed));
-        lbctl.apply(line + " -o wide").out().lines().forEach(printed -> wideLines.add(printed.strip().replaceAll(" +", " ")));
+        lbctl.apply(line + " -o wide")
+                .out()
+                .lines()
+                .forEach(printed -> wideLines.add(printed.strip().replaceAll(" +", " ")));
     }
 
     /** Returns the headings of every table in the source code. */
@@ -115,7 +136,12 @@ class TableWidthTest {
         List<String> tables = new ArrayList<>();
         try (Stream<Path> files = Files.walk(Repository.path("lbctl/src/main/java"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                TABLE.matcher(Files.readString(file)).results().forEach(table -> tables.add(HEADING.matcher(table.group(1)).results().map(heading -> heading.group(1)).collect(Collectors.joining(" "))));
+                TABLE.matcher(Files.readString(file))
+                        .results()
+                        .forEach(table -> tables.add(HEADING.matcher(table.group(1))
+                                .results()
+                                .map(heading -> heading.group(1))
+                                .collect(Collectors.joining(" "))));
             }
         }
         assertFalse(tables.isEmpty());
@@ -126,7 +152,13 @@ class TableWidthTest {
         Message.Builder result = message.toBuilder();
         message.getAllFields().forEach((field, value) -> {
             if (!field.isMapField()) {
-                result.setField(field, value instanceof List<?> values ? values.stream().map(element -> realistic(field, element)).toList() : realistic(field, value));
+                result.setField(
+                        field,
+                        value instanceof List<?> values
+                                ? values.stream()
+                                        .map(element -> realistic(field, element))
+                                        .toList()
+                                : realistic(field, value));
             }
         });
         return result.build();

@@ -43,8 +43,9 @@ class WriteFeedbackTest {
                 .answers(
                         "ListAuditRecords",
                         ListAuditRecordsResponse.newBuilder().addRecords(record).build())) {
-            String out =
-                    CommandResult.at(node, "audit -o wide").endsWith(ExitCode.SUCCESS).out();
+            String out = CommandResult.at(node, "audit -o wide")
+                    .endsWith(ExitCode.SUCCESS)
+                    .out();
             assertTrue(out.contains("node n3: maintenance off -> on"), out);
             assertFalse(out.contains("235"), out);
         }

@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
                     + " and ca.key, which must stay secret. Does not contact a cluster.",
             "",
             "Anyone with ca.key can issue node and admin certificates. Store the directory with your backups, not on a node."
-        }, footer = "lbctl ca init --ca /srv/quorumlb-ca")
+        },
+        footer = "lbctl ca init --ca /srv/quorumlb-ca")
 public final class CaInit implements SessionCommand {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9 ._-]{0,62}[A-Za-z0-9]");
 

@@ -27,7 +27,13 @@ import picocli.CommandLine.Option;
                     + " client.key, to a separate directory together with ca.crt. Does not contact a cluster.",
             "",
             "A node uses one certificate for both clients and peers."
-        }, footer = {"# Issue a node certificate", "lbctl ca issue n1 --for node --address 192.0.2.11", "# Issue a client certificate with the operator role", "lbctl ca issue anna --for operator"})
+        },
+        footer = {
+            "# Issue a node certificate",
+            "lbctl ca issue n1 --for node --address 192.0.2.11",
+            "# Issue a client certificate with the operator role",
+            "lbctl ca issue anna --for operator"
+        })
 public final class CaIssue implements SessionCommand {
     @Mixin
     private SubjectOptions subject = new SubjectOptions();

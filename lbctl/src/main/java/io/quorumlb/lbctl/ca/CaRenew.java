@@ -26,7 +26,8 @@ import picocli.CommandLine.Parameters;
             "",
             "The key does not change, so only the certificate must be copied to its node, which reloads it within"
                     + " seconds. ca.crt is renewed in the same way, and the certificates it signed stay valid."
-        }, footer = {"# Renew all node certificates", "lbctl ca renew quorumlb-ca/*/node.crt"})
+        },
+        footer = {"# Renew all node certificates", "lbctl ca renew quorumlb-ca/*/node.crt"})
 public final class CaRenew implements SessionCommand {
     @Parameters(
             arity = "1..*",

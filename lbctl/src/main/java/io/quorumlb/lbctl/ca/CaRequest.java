@@ -21,7 +21,8 @@ import picocli.CommandLine.Option;
                     + " client.key and client.csr. Does not contact a cluster.",
             "",
             "The CA must not change the subject, because nodes read the identity and role from it."
-        }, footer = "lbctl ca request n1 --for node --address 192.0.2.11")
+        },
+        footer = "lbctl ca request n1 --for node --address 192.0.2.11")
 public final class CaRequest implements SessionCommand {
     @Mixin
     private SubjectOptions subject = new SubjectOptions();

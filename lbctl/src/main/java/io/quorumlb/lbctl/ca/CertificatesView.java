@@ -66,13 +66,20 @@ record CertificatesView(Map<Path, X509Certificate> byFile) implements View<Struc
 
     @Override
     public void show(Struct response, Page page) {
-        var table = new Table("FILE", "FOR", "CALLED", "GOOD UNTIL").truncate("CALLED");
+        var table = new Table("FILE", "FOR", "CALLED", "GOOD UNTIL").wideOnly("CALLED");
         byFile.forEach((file, certificate) -> table.row(
                 Cell.of(file.toString()),
                 Cell.of(holder(certificate)),
                 Cell.of(String.join(" ", names(certificate))),
                 Cell.of(LocalDate.ofInstant(certificate.getNotAfter().toInstant(), ZoneOffset.UTC)
                         .toString())));
+        byFile.forEach((file, certificate) -> {
+            if (!names(certificate).isEmpty()) {
+                table.note(
+                        "hosts of %s: %s".formatted(holder(certificate), String.join(" ", names(certificate))),
+                        Cell.Tone.PLAIN);
+            }
+        });
         page.table(table);
     }
 

@@ -21,7 +21,8 @@ import picocli.CommandLine.Command;
                     + " Raft log and prints the commands to run on it. Changes nothing.",
             "",
             "Exits with 0 if recovery is needed, and with 1 if the cluster has a leader."
-        }, footer = {"# Query a surviving node", "lbctl cluster recover --endpoints 192.0.2.11:7403"})
+        },
+        footer = {"# Query a surviving node", "lbctl cluster recover --endpoints 192.0.2.11:7403"})
 public final class ClusterRecover implements SessionCommand {
     @Override
     public ExitCode run(Session session) {

@@ -12,7 +12,8 @@ import picocli.CommandLine.Parameters;
 /** Sets the hash function that maps TCP connections to slots. */
 @Command(
         description = "Set the hash that maps TCP connections to slots. All nodes switch at once. Most established"
-                + " connections move to another member and break.", footer = "lbctl cluster slot-function dp-hash")
+                + " connections move to another member and break.",
+        footer = "lbctl cluster slot-function dp-hash")
 public final class ClusterSlotFunction implements SessionCommand {
     @Parameters(
             paramLabel = "multipath|dp-hash",

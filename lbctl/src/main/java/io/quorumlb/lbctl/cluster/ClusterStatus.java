@@ -10,7 +10,14 @@ import io.quorumlb.proto.v1.NodeStatus;
 import picocli.CommandLine.Command;
 
 /** Shows every node's report and whether the cluster has converged. */
-@Command(description = {"Show all nodes and whether the cluster has converged."}, footer = {"# Check that all nodes forward identically", "lbctl cluster status", "# Include fingerprints, peers and all digests", "lbctl cluster status -o wide"})
+@Command(
+        description = {"Show all nodes and whether the cluster has converged."},
+        footer = {
+            "# Check that all nodes forward identically",
+            "lbctl cluster status",
+            "# Include fingerprints, peers and all digests",
+            "lbctl cluster status -o wide"
+        })
 public final class ClusterStatus implements SessionCommand {
     @Override
     public ExitCode run(Session session) {

@@ -8,7 +8,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Transfers Raft leadership. */
-@Command(description = "Transfer leadership to another node. The configuration and forwarding do not change.", footer = {"# Make n2 the leader", "lbctl cluster transfer-leader n2"})
+@Command(
+        description = "Transfer leadership to another node. The configuration and forwarding do not change.",
+        footer = {"# Make n2 the leader", "lbctl cluster transfer-leader n2"})
 public final class ClusterTransferLeader implements SessionCommand {
     @Parameters(arity = "0..1", paramLabel = "NODE", description = "New leader. Default: any other node.")
     private String node = "";

@@ -20,7 +20,8 @@ import picocli.CommandLine.Command;
                     + " The results are then compared across nodes.",
             "Prints 'healthy' and exits with 0 if there are no findings. Exits with 1 if there are findings, and"
                     + " with 2 if there are none but a node could not be checked."
-        }, footer = "lbctl doctor")
+        },
+        footer = "lbctl doctor")
 public final class Doctor implements SessionCommand {
     @Override
     public ExitCode run(Session session) {

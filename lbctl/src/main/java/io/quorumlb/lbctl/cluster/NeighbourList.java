@@ -18,7 +18,8 @@ import picocli.CommandLine.Command;
 /** Lists the MAC addresses that a node uses for members and next hops. */
 @Command(
         description =
-                "List the MAC addresses of members and next hops. Shows the responding node's table; select the node with --endpoints.", footer = {"# Show the neighbours of one node", "lbctl neigh list --endpoints 192.0.2.12:7403"})
+                "List the MAC addresses of members and next hops. Shows the responding node's table; select the node with --endpoints.",
+        footer = {"# Show the neighbours of one node", "lbctl neigh list --endpoints 192.0.2.12:7403"})
 public final class NeighbourList implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
@@ -29,7 +30,18 @@ public final class NeighbourList implements SessionCommand {
 
     private static void view(ListNeighboursResponse response, Page page) {
         Table table = new Table(
-                "NODE", "INTERFACE", "ADDRESS", "MAC", "SOURCE", ">SINCE", ">HEARD", "STATE", "OTHER MAC", "MEMBERS").wideOnly("SOURCE", "SINCE", "HEARD", "OTHER MAC").truncate("MEMBERS");
+                        "NODE",
+                        "INTERFACE",
+                        "ADDRESS",
+                        "MAC",
+                        "SOURCE",
+                        ">SINCE",
+                        ">HEARD",
+                        "STATE",
+                        "OTHER MAC",
+                        "MEMBERS")
+                .wideOnly("SOURCE", "SINCE", "HEARD", "OTHER MAC")
+                .truncate("MEMBERS");
         response.getNeighboursList()
                 .forEach(neighbour -> table.row(
                         Cell.of(response.getAnsweredBy()),
@@ -45,9 +57,12 @@ public final class NeighbourList implements SessionCommand {
                         state(neighbour),
                         Cell.of(neighbour.getOtherMac()),
                         Cell.of(String.join(", ", neighbour.getMembersList()))));
-        response.getNeighboursList().stream().filter(neighbour -> !neighbour.getOtherMac().isEmpty()).forEach(neighbour -> table.note(
-"%s was also seen at MAC address %s".formatted(neighbour.getAddress(), neighbour.getOtherMac()), Cell.Tone.WARNING));
-page.table(table);
+        response.getNeighboursList().stream()
+                .filter(neighbour -> !neighbour.getOtherMac().isEmpty())
+                .forEach(neighbour -> table.note(
+                        "%s was also seen at MAC address %s".formatted(neighbour.getAddress(), neighbour.getOtherMac()),
+                        Cell.Tone.WARNING));
+        page.table(table);
     }
 
     private static String source(Neighbour neighbour) {

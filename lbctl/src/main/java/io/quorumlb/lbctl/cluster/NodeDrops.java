@@ -27,7 +27,8 @@ public final class NodeDrops implements SessionCommand {
 
     private static void view(GetCountersResponse response, Page page) {
         var counters = new CounterTable(response);
-        Table table = new Table("CAUSE", "POOL", "MEMBER", ">TABLE", "NODE", ">PACKETS", ">PACKETS/S", ">BYTES").wideOnly("BYTES");
+        Table table = new Table("CAUSE", "POOL", "MEMBER", ">TABLE", "NODE", ">PACKETS", ">PACKETS/S", ">BYTES")
+                .wideOnly("BYTES");
         counters.forEach(
                 NodeDrops::nonZeroDrops,
                 NodeDrops::identity,

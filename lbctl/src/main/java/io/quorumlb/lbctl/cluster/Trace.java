@@ -22,7 +22,13 @@ import picocli.CommandLine.Parameters;
             "Each node queries its switch and compares the result with its tables. The slot is either 'traced' by the"
                     + " switch or, if the datapath hash selects it, taken from a real packet that is 'sent' and then discarded.",
             "Exits with 1 if two nodes disagree, or a switch disagrees with its node."
-        }, footer = {"# Find the member that serves a TCP client", "lbctl trace tcp 10.40.0.9:51000 10.99.0.10:80", "# Trace a UDP packet over IPv6", "lbctl trace udp [fd00:40::9]:51000 [fd00:99::10]:53"})
+        },
+        footer = {
+            "# Find the member that serves a TCP client",
+            "lbctl trace tcp 10.40.0.9:51000 10.99.0.10:80",
+            "# Trace a UDP packet over IPv6",
+            "lbctl trace udp [fd00:40::9]:51000 [fd00:99::10]:53"
+        })
 public final class Trace implements SessionCommand {
     @Parameters(index = "0", paramLabel = "PROTOCOL", description = "Protocol: tcp, udp, sctp or a number, 1..255.")
     private String protocol = "";
@@ -52,7 +58,8 @@ public final class Trace implements SessionCommand {
 
     private static void view(TracePacketResponse response, Page page) {
         Table table = new Table(
-                "NODE", "LISTENER", "POOL", ">GENERATION", ">SLOT", "BY", "MEMBER", "SEGMENT", "MAC", "DROPPED").wideOnly("GENERATION", "SEGMENT", "DROPPED");
+                        "NODE", "LISTENER", "POOL", ">GENERATION", ">SLOT", "BY", "MEMBER", "SEGMENT", "MAC", "DROPPED")
+                .wideOnly("GENERATION", "SEGMENT", "DROPPED");
         response.getTracesList().forEach(trace -> addRow(trace, table));
         page.table(table);
         response.getTracesList().stream()
@@ -76,8 +83,8 @@ public final class Trace implements SessionCommand {
                 Cell.of(trace.getSegment()),
                 Cell.of(path.getMac()),
                 Cell.of(path.getDrop()));
-if (!path.getDrop().isEmpty()) {
-table.note("%s: %s".formatted(trace.getNode(), path.getDrop()), Cell.Tone.WARNING);
-}
+        if (!path.getDrop().isEmpty()) {
+            table.note("%s: %s".formatted(trace.getNode(), path.getDrop()), Cell.Tone.WARNING);
+        }
     }
 }

@@ -8,7 +8,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Deletes a context. */
-@Command(description = "Delete a context. Its certificate, key and token files are kept.", footer = "lbctl config delete-context prod")
+@Command(
+        description = "Delete a context. Its certificate, key and token files are kept.",
+        footer = "lbctl config delete-context prod")
 public final class ConfigDeleteContext implements SessionCommand {
     @Parameters(paramLabel = "CONTEXT", description = "Context name.")
     private String name = "";

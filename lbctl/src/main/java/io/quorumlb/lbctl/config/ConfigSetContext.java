@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         description =
                 "Create or update a context. Saves the given --endpoints, --tls-ca, --tls-cert, --tls-key,"
-                        + " --tls-server-name and --token-file; omitted options keep their values. The first context becomes current.", footer = "lbctl config set-context prod --endpoints lb1:7403,lb2:7403 --tls-ca ca.crt --token-file token")
+                        + " --tls-server-name and --token-file; omitted options keep their values. The first context becomes current.",
+        footer = "lbctl config set-context prod --endpoints lb1:7403,lb2:7403 --tls-ca ca.crt --token-file token")
 public final class ConfigSetContext implements SessionCommand {
     @Parameters(paramLabel = "CONTEXT", description = "Context name.")
     private String name = "";

@@ -12,7 +12,9 @@ import io.quorumlb.lbctl.session.SessionCommand;
 import picocli.CommandLine.Command;
 
 /** Shows one context. */
-@Command(description = "Show the current context, or the one given by --context.", footer = "lbctl config show --context prod")
+@Command(
+        description = "Show the current context, or the one given by --context.",
+        footer = "lbctl config show --context prod")
 public final class ConfigShow implements SessionCommand {
     @Override
     public ExitCode run(Session session) {

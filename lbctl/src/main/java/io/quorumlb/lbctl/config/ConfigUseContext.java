@@ -8,7 +8,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Sets the current context. */
-@Command(description = "Set the current context. Commands use it unless --context is given.", footer = "lbctl config use-context prod")
+@Command(
+        description = "Set the current context. Commands use it unless --context is given.",
+        footer = "lbctl config use-context prod")
 public final class ConfigUseContext implements SessionCommand {
     @Parameters(paramLabel = "CONTEXT", description = "Context name.")
     private String name = "";

@@ -20,7 +20,13 @@ import picocli.CommandLine.Parameters;
             "  link NODE                       the node is partitioned from its peers",
             "  switch NODE                     the switch stops responding",
             "NODE is a node ID or 'leader'. To pause a node, use 'lbctl dev freeze'."
-        }, footer = {"# Fail a member's health checks", "lbctl dev fail web/be1", "# Stop the leader", "lbctl dev fail node leader"})
+        },
+        footer = {
+            "# Fail a member's health checks",
+            "lbctl dev fail web/be1",
+            "# Stop the leader",
+            "lbctl dev fail node leader"
+        })
 public final class DevFail implements SessionCommand {
     @Parameters(
             arity = "1..2",

@@ -9,7 +9,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Pauses a node. */
-@Command(description = "Pause a node. It accepts connections but does not respond until 'lbctl dev heal'.", footer = "lbctl dev freeze n2")
+@Command(
+        description = "Pause a node. It accepts connections but does not respond until 'lbctl dev heal'.",
+        footer = "lbctl dev freeze n2")
 public final class DevFreeze implements SessionCommand {
     @Parameters(paramLabel = "NODE", description = "Node ID, or 'leader'.")
     private String node = "";

@@ -10,7 +10,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Clears injected faults. */
-@Command(description = "Clear injected faults.", footer = {"# Clear all faults", "lbctl dev heal", "# Clear one fault", "lbctl dev heal web/be1"})
+@Command(
+        description = "Clear injected faults.",
+        footer = {"# Clear all faults", "lbctl dev heal", "# Clear one fault", "lbctl dev heal web/be1"})
 public final class DevHeal implements SessionCommand {
     @Parameters(
             arity = "0..2",

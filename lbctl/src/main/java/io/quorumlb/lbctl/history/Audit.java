@@ -28,7 +28,13 @@ import picocli.CommandLine.Option;
 /** Shows the audit log: writes and rejected calls. */
 @Command(
         description = "Show the audit log of writes and rejected calls. Lists the newest first."
-                + " Exits with 1 if the rejected calls of a node could not be fetched.", footer = {"# Show the failed calls of the last hour", "lbctl audit --failed --since 1h", "# Show one caller's writes with the changed fields", "lbctl audit --who anna -o wide"})
+                + " Exits with 1 if the rejected calls of a node could not be fetched.",
+        footer = {
+            "# Show the failed calls of the last hour",
+            "lbctl audit --failed --since 1h",
+            "# Show one caller's writes with the changed fields",
+            "lbctl audit --who anna -o wide"
+        })
 public final class Audit implements SessionCommand {
     private static final int DEFAULT_LIMIT = 100;
     private static final int FIELDS_SHOWN = 2;
@@ -76,8 +82,10 @@ public final class Audit implements SessionCommand {
     }
 
     private static void show(ListAuditRecordsResponse response, Page page) {
-        Table table =
-                new Table("TIME", "CALLER", "ROLE", "FROM", "NODE", "CALL", "OBJECT", "OUTCOME", ">TIMES", "CHANGES").wideOnly("ROLE", "FROM", "NODE", "TIMES", "CHANGES").truncate("OBJECT");
+        Table table = new Table(
+                        "TIME", "CALLER", "ROLE", "FROM", "NODE", "CALL", "OBJECT", "OUTCOME", ">TIMES", "CHANGES")
+                .wideOnly("ROLE", "FROM", "NODE", "TIMES", "CHANGES")
+                .truncate("OBJECT");
         for (AuditRecord record : response.getRecordsList()) {
             boolean succeeded = record.getStatus().equals(STATUS_OK);
             table.row(

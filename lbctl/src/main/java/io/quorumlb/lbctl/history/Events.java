@@ -13,7 +13,8 @@ import picocli.CommandLine.Option;
         description = {
             "Show recent cluster events. Lists the committed events that the responding node retains, then exits.",
             "Each time is when the node applied the event. Events replayed after a restart show the time of the restart."
-        }, footer = {"# Show the events of revision 42", "lbctl events --revision 42"})
+        },
+        footer = {"# Show the events of revision 42", "lbctl events --revision 42"})
 public final class Events implements SessionCommand {
     @Option(
             names = "--revision",

@@ -18,7 +18,13 @@ import picocli.CommandLine.Parameters;
         description = {
             "Show the configuration history. Lists the author, reason and changes of each revision, newest first.",
             "To revert a revision, run 'lbctl undo REVISION'."
-        }, footer = {"# List the latest revisions", "lbctl history", "# Show every field that revision 42 changed", "lbctl history 42"})
+        },
+        footer = {
+            "# List the latest revisions",
+            "lbctl history",
+            "# Show every field that revision 42 changed",
+            "lbctl history 42"
+        })
 public final class History implements SessionCommand {
     private static final int DEFAULT_LIMIT = 20;
 

@@ -16,7 +16,9 @@ final class RevisionsView {
 
     /** Shows one row per revision. */
     static void showList(ListRevisionsResponse response, Page page) {
-        Table table = new Table(">REVISION", "TIME", "WHO", "FROM", "WHY", "WHAT").wideOnly("FROM", "WHY").truncate("WHAT");
+        Table table = new Table(">REVISION", "TIME", "WHO", "FROM", "WHY", "WHAT")
+                .wideOnly("FROM", "WHY")
+                .truncate("WHAT");
         response.getRevisionsList()
                 .forEach(revision -> table.row(
                         Cell.of(Long.toUnsignedString(revision.getRevision())),
@@ -66,7 +68,7 @@ final class RevisionsView {
         }
         ObjectChange first = revision.getChanges(0);
         String description = ApplyView.describe(first);
-                int more = revision.getChangesCount() - 1;
+        int more = revision.getChangesCount() - 1;
         return more == 0 ? description : "%s, and %d more".formatted(description, more);
     }
 

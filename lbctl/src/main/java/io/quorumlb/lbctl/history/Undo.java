@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Revert one configuration change. Works for any revision, including a deletion or a whole 'apply', and leaves other changes in place.",
             "Rejected if a later revision changed the same fields. Without REVISION, lists the latest revisions and changes nothing."
-        }, footer = {"# Preview the revert of revision 42", "lbctl undo 42 --dry-run", "# Revert it", "lbctl undo 42"})
+        },
+        footer = {"# Preview the revert of revision 42", "lbctl undo 42 --dry-run", "# Revert it", "lbctl undo 42"})
 public final class Undo implements SessionCommand {
     private static final int REVISIONS_SHOWN = 10;
 

@@ -15,7 +15,13 @@ import picocli.CommandLine.Option;
             "Stream cluster events until interrupted. Prints one line per committed event.",
             "After a disconnect, resumes from the same position on the next endpoint. Exits if no node responds within --timeout.",
             "-o json prints one object per line."
-        }, footer = {"# Follow events", "lbctl watch", "# Resume after Raft log index 1200, as JSON", "lbctl watch --since 1200 -o json"})
+        },
+        footer = {
+            "# Follow events",
+            "lbctl watch",
+            "# Resume after Raft log index 1200, as JSON",
+            "lbctl watch --since 1200 -o json"
+        })
 public final class Watch implements SessionCommand {
     @Option(
             names = "--since",

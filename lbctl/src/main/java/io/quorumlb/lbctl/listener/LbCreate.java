@@ -15,7 +15,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Creates a load balancer. */
-@Command(description = "Create a load balancer. It owns one VIP, or one VIP per address family.", footer = {"# Create a dual-stack load balancer", "lbctl lb create shop 10.99.0.10 --vip6 fd00:99::10"})
+@Command(
+        description = "Create a load balancer. It owns one VIP, or one VIP per address family.",
+        footer = {"# Create a dual-stack load balancer", "lbctl lb create shop 10.99.0.10 --vip6 fd00:99::10"})
 public final class LbCreate implements SessionCommand {
     @Parameters(
             index = "0",

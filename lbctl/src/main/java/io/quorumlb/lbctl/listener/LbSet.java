@@ -5,8 +5,6 @@ import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
-import io.quorumlb.proto.v1.ListLoadBalancersRequest;
-import io.quorumlb.proto.v1.ListLoadBalancersResponse;
 import io.quorumlb.proto.v1.LoadBalancer;
 import io.quorumlb.proto.v1.LoadBalancerState;
 import java.util.Optional;
@@ -18,7 +16,8 @@ import picocli.CommandLine.Parameters;
 /** Updates a load balancer in one revision. */
 @Command(
         description =
-                "Update a load balancer. Sets the state, description and labels in one revision. Omitted options keep their current values.", footer = {"# Withdraw the VIPs", "lbctl lb set shop --state disabled"})
+                "Update a load balancer. Sets the state, description and labels in one revision. Omitted options keep their current values.",
+        footer = {"# Withdraw the VIPs", "lbctl lb set shop --state disabled"})
 public final class LbSet implements SessionCommand {
     @Parameters(paramLabel = "LB", description = "Load balancer name.")
     private String name = "";

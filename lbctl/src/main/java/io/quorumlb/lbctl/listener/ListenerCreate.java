@@ -16,7 +16,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Creates a listener. */
-@Command(description = "Create a listener.", footer = {"# Forward TCP port 80 to pool web", "lbctl listener create web-http 10.99.0.10:80 --pool web", "# Forward UDP port 53 over IPv6", "lbctl listener create dns6 [fd00:99::10]:53 --protocol udp --pool dns6", "# Forward a port range", "lbctl listener create ftp-data 10.99.0.10 --port 50000-50100 --pool ftp"})
+@Command(
+        description = "Create a listener.",
+        footer = {
+            "# Forward TCP port 80 to pool web",
+            "lbctl listener create web-http 10.99.0.10:80 --pool web",
+            "# Forward UDP port 53 over IPv6",
+            "lbctl listener create dns6 [fd00:99::10]:53 --protocol udp --pool dns6",
+            "# Forward a port range",
+            "lbctl listener create ftp-data 10.99.0.10 --port 50000-50100 --pool ftp"
+        })
 public final class ListenerCreate implements SessionCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Listener name, unique in the cluster.")
     private String name = "";

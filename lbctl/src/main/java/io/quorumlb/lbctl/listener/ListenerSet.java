@@ -5,8 +5,6 @@ import io.quorumlb.lbctl.option.ListenerOptions;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
-import io.quorumlb.proto.v1.ListListenersRequest;
-import io.quorumlb.proto.v1.ListListenersResponse;
 import io.quorumlb.proto.v1.Listener;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -18,7 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         description =
                 "Update a listener. Sets the pool, hash fields, affinity, when-empty policy and labels in one revision."
-                        + " Omitted options keep their current values.", footer = {"# Switch a listener to another pool", "lbctl listener set web-http --pool web-green"})
+                        + " Omitted options keep their current values.",
+        footer = {"# Switch a listener to another pool", "lbctl listener set web-http --pool web-green"})
 public final class ListenerSet implements SessionCommand {
     @Parameters(paramLabel = "LISTENER", description = "Listener name.")
     private String name = "";

@@ -23,7 +23,13 @@ import picocli.CommandLine.Parameters;
         description = {
             "Show traffic counters per listener. Counts packets and bytes in both directions, in total and per node.",
             "Each packet passes one node, so the total is the cluster's traffic. Counters are up to three seconds old."
-        }, footer = {"# Show packets and rates", "lbctl listener stats", "# Include the VIP and bytes", "lbctl listener stats web-http -o wide"})
+        },
+        footer = {
+            "# Show packets and rates",
+            "lbctl listener stats",
+            "# Include the VIP and bytes",
+            "lbctl listener stats web-http -o wide"
+        })
 public final class ListenerStats implements SessionCommand {
     @Parameters(
             paramLabel = "LISTENER",
@@ -40,17 +46,18 @@ public final class ListenerStats implements SessionCommand {
     private void view(GetCountersResponse response, Page page) {
         var counters = new CounterTable(response);
         Table listeners = new Table(
-                "LISTENER",
-                "VIP",
-                "PROTOCOL",
-                ">PORT",
-                "NODE",
-                ">IN",
-                ">IN/S",
-                ">IN BYTES",
-                ">OUT",
-                ">OUT/S",
-                ">OUT BYTES").wideOnly("VIP", "IN BYTES", "OUT BYTES");
+                        "LISTENER",
+                        "VIP",
+                        "PROTOCOL",
+                        ">PORT",
+                        "NODE",
+                        ">IN",
+                        ">IN/S",
+                        ">IN BYTES",
+                        ">OUT",
+                        ">OUT/S",
+                        ">OUT BYTES")
+                .wideOnly("VIP", "IN BYTES", "OUT BYTES");
         counters.forEach(
                 NodeCounters::getListenersList,
                 ListenerCounters::getListenerId,
@@ -66,7 +73,8 @@ public final class ListenerStats implements SessionCommand {
                         entry.getReturned()));
         page.table(listeners);
         if (name.isEmpty()) {
-            Table vips = new Table("VIP", "NODE", ">IN", ">IN/S", ">IN BYTES", ">OUT", ">OUT/S", ">OUT BYTES").wideOnly("IN BYTES", "OUT BYTES");
+            Table vips = new Table("VIP", "NODE", ">IN", ">IN/S", ">IN BYTES", ">OUT", ">OUT/S", ">OUT BYTES")
+                    .wideOnly("IN BYTES", "OUT BYTES");
             counters.forEach(
                     NodeCounters::getVipsList,
                     VipCounters::getVip,

@@ -13,6 +13,7 @@ import io.quorumlb.proto.v1.ListListenersResponse;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Protocol;
 import java.util.List;
+
 /** Describes listeners for the generic object commands. */
 public final class ListenerType extends ObjectType<ListListenersResponse, Listener> {
     /** Creates the type. */
@@ -21,8 +22,13 @@ public final class ListenerType extends ObjectType<ListListenersResponse, Listen
     }
 
     @Override
-    protected ListListenersResponse list(ControlServiceBlockingStub stub, String name, String selector, String pageToken) {
-        return stub.listListeners(ListListenersRequest.newBuilder().setName(name).setLabelSelector(selector).setPageToken(pageToken).build());
+    protected ListListenersResponse list(
+            ControlServiceBlockingStub stub, String name, String selector, String pageToken) {
+        return stub.listListeners(ListListenersRequest.newBuilder()
+                .setName(name)
+                .setLabelSelector(selector)
+                .setPageToken(pageToken)
+                .build());
     }
 
     @Override
@@ -43,21 +49,20 @@ public final class ListenerType extends ObjectType<ListListenersResponse, Listen
                 "POOL",
                 "HASH",
                 "WHEN-EMPTY");
-        objects
-                .forEach(listener -> table.row(
-                        listener.getId(),
-                        listener.getLabelsMap(),
-                        listener.getRevision(),
-                        Cell.of(listener.getName()),
-                        Cell.of(listener.getId()),
-                        Cell.of(listener.getLoadBalancer()),
-                        Cell.of(listener.getVip()),
-                        Cell.of(EnumNames.lower(Protocol.class, listener.getProtocolValue())),
-                        Cell.of(ports(listener)),
-                        Cell.of(memberPort(listener)),
-                        Cell.of(listener.getPool()),
-                        Cell.of(hash(listener.getHashValue())),
-                        Cell.of(EmptyPolicyText.format(listener))));
+        objects.forEach(listener -> table.row(
+                listener.getId(),
+                listener.getLabelsMap(),
+                listener.getRevision(),
+                Cell.of(listener.getName()),
+                Cell.of(listener.getId()),
+                Cell.of(listener.getLoadBalancer()),
+                Cell.of(listener.getVip()),
+                Cell.of(EnumNames.lower(Protocol.class, listener.getProtocolValue())),
+                Cell.of(ports(listener)),
+                Cell.of(memberPort(listener)),
+                Cell.of(listener.getPool()),
+                Cell.of(hash(listener.getHashValue())),
+                Cell.of(EmptyPolicyText.format(listener))));
         return table.table().wideOnly("LOAD BALANCER", "MEMBER-PORT", "HASH");
     }
 

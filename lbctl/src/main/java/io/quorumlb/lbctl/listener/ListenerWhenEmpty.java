@@ -13,12 +13,21 @@ import picocli.CommandLine.Parameters;
 /** Sets a listener's empty-pool policy. */
 @Command(
         description =
-                "Set a listener's action for an empty pool. The policy applies while the pool has no eligible members.", footer = {"# Use a fallback pool", "lbctl listener when-empty web-http pool=sorry", "# Reject new connections", "lbctl listener when-empty web-http reject"})
+                "Set a listener's action for an empty pool. The policy applies while the pool has no eligible members.",
+        footer = {
+            "# Use a fallback pool",
+            "lbctl listener when-empty web-http pool=sorry",
+            "# Reject new connections",
+            "lbctl listener when-empty web-http reject"
+        })
 public final class ListenerWhenEmpty implements SessionCommand {
     @Parameters(index = "0", paramLabel = "LISTENER", description = "Listener name.")
     private String name = "";
 
-    @Parameters(index = "1", paramLabel = "drop|reject|fail-open|withdraw|pool=NAME", description = EmptyPolicyText.HELP)
+    @Parameters(
+            index = "1",
+            paramLabel = "drop|reject|fail-open|withdraw|pool=NAME",
+            description = EmptyPolicyText.HELP)
     private String policy = "";
 
     @Mixin

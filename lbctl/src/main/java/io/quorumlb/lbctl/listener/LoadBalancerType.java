@@ -13,6 +13,7 @@ import io.quorumlb.proto.v1.LoadBalancerState;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 /** Describes load balancers for the generic object commands. */
 public final class LoadBalancerType extends ObjectType<ListLoadBalancersResponse, LoadBalancer> {
     /** Creates the type. */
@@ -21,8 +22,13 @@ public final class LoadBalancerType extends ObjectType<ListLoadBalancersResponse
     }
 
     @Override
-    protected ListLoadBalancersResponse list(ControlServiceBlockingStub stub, String name, String selector, String pageToken) {
-        return stub.listLoadBalancers(ListLoadBalancersRequest.newBuilder().setName(name).setLabelSelector(selector).setPageToken(pageToken).build());
+    protected ListLoadBalancersResponse list(
+            ControlServiceBlockingStub stub, String name, String selector, String pageToken) {
+        return stub.listLoadBalancers(ListLoadBalancersRequest.newBuilder()
+                .setName(name)
+                .setLabelSelector(selector)
+                .setPageToken(pageToken)
+                .build());
     }
 
     @Override
@@ -32,7 +38,7 @@ public final class LoadBalancerType extends ObjectType<ListLoadBalancersResponse
 
     @Override
     protected Table table(List<LoadBalancer> objects) {
-        var table = new ObjectTable( "LOAD BALANCER", "VIPS", "STATE", "DESCRIPTION");
+        var table = new ObjectTable("LOAD BALANCER", "VIPS", "STATE", "DESCRIPTION");
         objects.forEach(loadBalancer -> {
             Cell state = Cell.of(EnumNames.lower(LoadBalancerState.class, loadBalancer.getStateValue()));
             table.row(

@@ -9,10 +9,13 @@ import io.quorumlb.proto.v1.ServiceState;
 import picocli.CommandLine.Command;
 
 /** Shows the health of every service. */
-@Command(description = {
+@Command(
+        description = {
             "Show the health of every service.",
             "Exits with 0 if all listeners are serving, even with a node in maintenance, and with 1 if any is"
-                    + " degraded or down. For the nodes, run 'lbctl cluster status'."}, footer = {"# Check every service", "lbctl status", "# Refresh the output until Ctrl-C", "lbctl status --watch"})
+                    + " degraded or down. For the nodes, run 'lbctl cluster status'."
+        },
+        footer = {"# Check every service", "lbctl status", "# Refresh the output until Ctrl-C", "lbctl status --watch"})
 public final class StatusCommand implements SessionCommand {
     @Override
     public ExitCode run(Session session) {

@@ -30,7 +30,13 @@ import picocli.CommandLine.Option;
 @Command(
         description = "Apply a manifest atomically. Objects missing from the manifest are kept unless --prune is given;"
                 + " with -l, --prune deletes only matching objects. Exits with 1 if a guard holds the change, unless"
-                + " --wait committed is given.", footer = {"# Apply a manifest and wait until it is installed", "lbctl apply -f site.yaml --wait installed", "# Also delete the team's objects that are missing from the manifest", "lbctl apply -f shop.yaml --prune -l team=shop"})
+                + " --wait committed is given.",
+        footer = {
+            "# Apply a manifest and wait until it is installed",
+            "lbctl apply -f site.yaml --wait installed",
+            "# Also delete the team's objects that are missing from the manifest",
+            "lbctl apply -f shop.yaml --prune -l team=shop"
+        })
 public final class Apply implements SessionCommand {
     @Mixin
     private final ManifestOption file = new ManifestOption();

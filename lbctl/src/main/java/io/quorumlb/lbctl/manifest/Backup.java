@@ -40,7 +40,13 @@ import picocli.CommandLine.Parameters;
             "To start new nodes from a backup, run 'lbnode restore FILE'.",
             "",
             "Probe headers such as Authorization may contain secrets, so only an encrypted backup includes them."
-        }, footer = {"# Write an encrypted backup", "lbctl backup cluster.backup --passphrase-file passphrase.txt", "# Check it", "lbctl backup cluster.backup --verify --passphrase-file passphrase.txt"})
+        },
+        footer = {
+            "# Write an encrypted backup",
+            "lbctl backup cluster.backup --passphrase-file passphrase.txt",
+            "# Check it",
+            "lbctl backup cluster.backup --verify --passphrase-file passphrase.txt"
+        })
 public final class Backup implements SessionCommand {
     private static final int PASSPHRASE_MAX = 4_096;
 

@@ -21,7 +21,13 @@ import picocli.CommandLine.Option;
         description = {
             "Show the changes that 'lbctl apply' would make. Exits with 1 if there are changes, and with 2 if the manifest is rejected.",
             "With --revision, shows the changes since that revision."
-        }, footer = {"# Preview a manifest", "lbctl diff -f site.yaml", "# Show the changes since revision 40", "lbctl diff --revision 40"})
+        },
+        footer = {
+            "# Preview a manifest",
+            "lbctl diff -f site.yaml",
+            "# Show the changes since revision 40",
+            "lbctl diff --revision 40"
+        })
 public final class Diff implements SessionCommand {
     @Mixin
     private final ManifestOption file = new ManifestOption();

@@ -14,7 +14,13 @@ import picocli.CommandLine.Mixin;
 /** Prints the configuration as a manifest. */
 @Command(
         description =
-                "Print the configuration as a manifest. Prints YAML, or JSON with -o json; 'lbctl apply -f' accepts both.", footer = {"# Save the whole configuration", "lbctl export > site.yaml", "# Export one team's objects as JSON", "lbctl export -l team=shop -o json"})
+                "Print the configuration as a manifest. Prints YAML, or JSON with -o json; 'lbctl apply -f' accepts both.",
+        footer = {
+            "# Save the whole configuration",
+            "lbctl export > site.yaml",
+            "# Export one team's objects as JSON",
+            "lbctl export -l team=shop -o json"
+        })
 public final class Export implements SessionCommand {
     @Mixin
     private final SelectorOption selection = new SelectorOption();

@@ -20,7 +20,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Creates a member. */
-@Command(description = "Add a member to a pool.", footer = {"# Add a member and wait until it receives traffic", "lbctl member create be5 10.20.0.6:8080 --pool web --segment rack1 --wait serving"})
+@Command(
+        description = "Add a member to a pool.",
+        footer = {
+            "# Add a member and wait until it receives traffic",
+            "lbctl member create be5 10.20.0.6:8080 --pool web --segment rack1 --wait serving"
+        })
 public final class MemberCreate implements SessionCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Member name, unique within the pool.")
     private String name = "";

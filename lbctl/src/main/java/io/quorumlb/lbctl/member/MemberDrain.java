@@ -19,7 +19,15 @@ import picocli.CommandLine.Option;
 /** Stops sending new connections to a member. */
 @Command(
         description = "Stop sending new connections to a member. Established TCP connections continue until they close."
-                + " --wait gone returns after 30 s without traffic, so allow enough time, for example --timeout 1h.", footer = {"# Drain a member", "lbctl member drain web/be1", "# Wait until its connections have ended", "lbctl member drain web/be1 --wait gone --timeout 1h", "# Drain it and delete it after 10 minutes", "lbctl member drain web/be1 --deadline 10m --then delete"})
+                + " --wait gone returns after 30 s without traffic, so allow enough time, for example --timeout 1h.",
+        footer = {
+            "# Drain a member",
+            "lbctl member drain web/be1",
+            "# Wait until its connections have ended",
+            "lbctl member drain web/be1 --wait gone --timeout 1h",
+            "# Drain it and delete it after 10 minutes",
+            "lbctl member drain web/be1 --deadline 10m --then delete"
+        })
 public final class MemberDrain implements SessionCommand {
     @Mixin
     private final MemberWriteOptions member = new MemberWriteOptions();

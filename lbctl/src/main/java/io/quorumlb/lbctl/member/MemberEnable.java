@@ -15,7 +15,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Returns a drained member to service. */
-@Command(description = "Return a drained member to service.", footer = {"# Enable a member", "lbctl member enable web/be1", "# Ramp up to the full weight over 5 minutes", "lbctl member enable web/be1 --ramp 5m"})
+@Command(
+        description = "Return a drained member to service.",
+        footer = {
+            "# Enable a member",
+            "lbctl member enable web/be1",
+            "# Ramp up to the full weight over 5 minutes",
+            "lbctl member enable web/be1 --ramp 5m"
+        })
 public final class MemberEnable implements SessionCommand {
     @Mixin
     private final MemberWriteOptions member = new MemberWriteOptions();

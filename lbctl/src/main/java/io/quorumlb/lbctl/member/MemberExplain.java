@@ -11,7 +11,8 @@ import picocli.CommandLine.Parameters;
 /** Explains a member's effective weight. */
 @Command(
         description = "Explain why a member does or does not receive traffic. Shows each node's probe results,"
-                + " the quorum's verdict and the resulting generation.", footer = "lbctl member explain web/be1")
+                + " the quorum's verdict and the resulting generation.",
+        footer = "lbctl member explain web/be1")
 public final class MemberExplain implements SessionCommand {
     @SuppressWarnings("NullAway.Init") // required, so picocli sets it before the command runs
     @Parameters(

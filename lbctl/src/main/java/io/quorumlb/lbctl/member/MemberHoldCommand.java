@@ -16,7 +16,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Overrides a member's health for a limited time. */
-@Command(description = "Force a member up or down for a limited time. Health checks apply again when the hold expires.", footer = {"# Keep a member out of traffic for 30 minutes", "lbctl member hold web/be1 --down --for 30m --reason 'kernel upgrade'"})
+@Command(
+        description = "Force a member up or down for a limited time. Health checks apply again when the hold expires.",
+        footer = {
+            "# Keep a member out of traffic for 30 minutes",
+            "lbctl member hold web/be1 --down --for 30m --reason 'kernel upgrade'"
+        })
 public final class MemberHoldCommand implements SessionCommand {
     @Mixin
     private final MemberWriteOptions member = new MemberWriteOptions();

@@ -11,7 +11,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Lists members and each node's observation of them. */
-@Command(description = "List members and their health.", footer = {"# List the members of one pool", "lbctl member list web", "# Show every node's observation of the members in rack 7", "lbctl member list -l rack=7 -o wide"})
+@Command(
+        description = "List members and their health.",
+        footer = {
+            "# List the members of one pool",
+            "lbctl member list web",
+            "# Show every node's observation of the members in rack 7",
+            "lbctl member list -l rack=7 -o wide"
+        })
 public final class MemberList implements SessionCommand {
     @Parameters(paramLabel = "POOL", arity = "0..1", description = "List only the members of this pool.")
     private String pool = "";

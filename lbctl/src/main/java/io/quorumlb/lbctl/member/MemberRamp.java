@@ -12,7 +12,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Sets or clears the ceiling on a member's effective weight. */
-@Command(description = "Cap a member's effective weight. No slots move between the other members.", footer = {"# Limit a canary to effective weight 10", "lbctl member ramp web/be1 10"})
+@Command(
+        description = "Cap a member's effective weight. No slots move between the other members.",
+        footer = {"# Limit a canary to effective weight 10", "lbctl member ramp web/be1 10"})
 public final class MemberRamp implements SessionCommand {
     @Mixin
     private final MemberWriteOptions member = new MemberWriteOptions();

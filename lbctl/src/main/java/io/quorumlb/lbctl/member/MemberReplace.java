@@ -33,7 +33,8 @@ import picocli.CommandLine.Parameters;
         description =
                 "Replace a member without losing capacity. Adds the new member with the same weight and labels, waits"
                         + " until it serves, then drains the old member and deletes it at the deadline. The old member is unchanged"
-                        + " until the new one serves. After an interruption, repeat the command to resume.", footer = "lbctl member replace web/be1 10.20.0.9 --deadline 30m")
+                        + " until the new one serves. After an interruption, repeat the command to resume.",
+        footer = "lbctl member replace web/be1 10.20.0.9 --deadline 30m")
 public final class MemberReplace implements SessionCommand {
     /** Matches the error for adding a member to a linked pool. */
     private static final Pattern FOLLOWED = Pattern.compile("pool '[^']+' follows '([^']+)'");

@@ -7,9 +7,12 @@ import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.proto.v1.ApplyResponse;
+import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.ListMembersRequest;
-import io.quorumlb.proto.v1.ListMembersResponse;
 import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.UpdateMemberRequest;
+import io.quorumlb.proto.v1.UpdateMemberResponse;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,7 +22,8 @@ import picocli.CommandLine.Parameters;
 /** Updates a member in one revision. */
 @Command(
         description =
-                "Update a member. Sets the weight, MAC address and labels in one revision. Omitted options keep their current values.", footer = "lbctl member set web/be1 --weight 50 --label rack=7")
+                "Update a member. Sets the weight, MAC address and labels in one revision. Omitted options keep their current values.",
+        footer = "lbctl member set web/be1 --weight 50 --label rack=7")
 public final class MemberSet implements SessionCommand {
     private static final String NONE = "none";
 
@@ -47,11 +51,29 @@ public final class MemberSet implements SessionCommand {
     public ExitCode run(Session session) {
         // Validate the options before sending any request.
         var _ = update(Member.getDefaultInstance());
-        var request = ListMembersRequest.newBuilder().setPool(path.pool()).setName(path.member()).build();
-return session.change(stub -> stub.listMembers(request), current -> {
-Member before = ObjectUpdate.only(current.getMembersList()).getMember();
-return new ObjectUpdate<>(before, update(before), current.getRevision())::apply;
-});
+        var request = ListMembersRequest.newBuilder()
+                .setPool(path.pool())
+                .setName(path.member())
+                .build();
+        return session.change(stub -> stub.listMembers(request), current -> {
+            Member before = ObjectUpdate.only(current.getMembersList()).getMember();
+            return stub -> write(stub, new ObjectUpdate<>(before, update(before), current.getRevision()));
+        });
+    }
+
+    private static ApplyResponse write(ControlServiceBlockingStub stub, ObjectUpdate<Member> update) {
+        return update.send(stub, (mask, options) -> {
+            UpdateMemberResponse response = stub.updateMember(UpdateMemberRequest.newBuilder()
+                    .setMember(update.after())
+                    .setUpdateMask(mask)
+                    .setOptions(options)
+                    .build());
+            return ApplyResponse.newBuilder()
+                    .setRevision(response.getRevision())
+                    .addAllChanges(response.getChangesList())
+                    .addAllWarnings(response.getWarningsList())
+                    .build();
+        });
     }
 
     private Member update(Member before) {

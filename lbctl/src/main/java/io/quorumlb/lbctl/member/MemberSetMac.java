@@ -11,7 +11,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Sets or clears a member's static MAC address. */
-@Command(description = "Set or clear a member's static MAC address. A static address overrides ARP/ND.", footer = {"# Set a static address", "lbctl member set-mac web/be1 02:00:0a:14:00:02", "# Return to ARP/ND", "lbctl member set-mac web/be1 none"})
+@Command(
+        description = "Set or clear a member's static MAC address. A static address overrides ARP/ND.",
+        footer = {
+            "# Set a static address",
+            "lbctl member set-mac web/be1 02:00:0a:14:00:02",
+            "# Return to ARP/ND",
+            "lbctl member set-mac web/be1 none"
+        })
 public final class MemberSetMac implements SessionCommand {
     private static final String NONE = "none";
 

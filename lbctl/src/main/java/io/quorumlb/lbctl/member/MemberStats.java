@@ -18,7 +18,13 @@ import picocli.CommandLine.Parameters;
 /** Shows the traffic counters of members. */
 @Command(
         description =
-                "Show traffic counters per member. Counts packets and bytes in both directions for each listener, in total and per node.", footer = {"# Show packets and rates", "lbctl member stats web", "# Include addresses and bytes", "lbctl member stats web -o wide"})
+                "Show traffic counters per member. Counts packets and bytes in both directions for each listener, in total and per node.",
+        footer = {
+            "# Show packets and rates",
+            "lbctl member stats web",
+            "# Include addresses and bytes",
+            "lbctl member stats web -o wide"
+        })
 public final class MemberStats implements SessionCommand {
     @Parameters(paramLabel = "POOL", arity = "0..1", description = "Show only the members of this pool.")
     private String pool = "";
@@ -32,17 +38,18 @@ public final class MemberStats implements SessionCommand {
     private static void view(GetCountersResponse response, Page page) {
         var counters = new CounterTable(response);
         Table table = new Table(
-                "POOL",
-                "MEMBER",
-                "ADDRESS",
-                "LISTENER",
-                "NODE",
-                ">IN",
-                ">IN/S",
-                ">IN BYTES",
-                ">OUT",
-                ">OUT/S",
-                ">OUT BYTES").wideOnly("ADDRESS", "IN BYTES", "OUT BYTES");
+                        "POOL",
+                        "MEMBER",
+                        "ADDRESS",
+                        "LISTENER",
+                        "NODE",
+                        ">IN",
+                        ">IN/S",
+                        ">IN BYTES",
+                        ">OUT",
+                        ">OUT/S",
+                        ">OUT BYTES")
+                .wideOnly("ADDRESS", "IN BYTES", "OUT BYTES");
         counters.forEach(
                 NodeCounters::getMembersList,
                 MemberStats::identity,

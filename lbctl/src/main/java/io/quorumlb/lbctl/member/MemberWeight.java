@@ -16,7 +16,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Sets a member's weight. */
-@Command(description = "Set a member's weight.", footer = {"# Double the default share over one minute", "lbctl member weight web/be1 200 --ramp 60s"})
+@Command(
+        description = "Set a member's weight.",
+        footer = {"# Double the default share over one minute", "lbctl member weight web/be1 200 --ramp 60s"})
 public final class MemberWeight implements SessionCommand {
     @Mixin
     private final MemberWriteOptions member = new MemberWriteOptions();

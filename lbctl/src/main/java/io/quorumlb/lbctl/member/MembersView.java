@@ -1,12 +1,11 @@
 package io.quorumlb.lbctl.member;
 
-import io.quorumlb.lbctl.output.Table;
-import java.util.List;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.ObjectTable;
 import io.quorumlb.lbctl.output.Page;
+import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.output.TimersText;
 import io.quorumlb.lbctl.output.View;
 import io.quorumlb.proto.v1.AdminState;
@@ -16,6 +15,7 @@ import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MemberObservation;
 import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.Suspicion;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /** The member table, with a health summary. The wide form has each observer's latest observation and its age. */
@@ -31,7 +31,8 @@ final class MembersView implements View<ListMembersResponse> {
                 ">EFFECTIVE",
                 "ADMIN",
                 ">SLOTS",
-                "HEALTH", "OBSERVATIONS");
+                "HEALTH",
+                "OBSERVATIONS");
         response.getMembersList().forEach(status -> {
             Member member = status.getMember();
             Cell admin = Cell.of(EnumNames.lower(AdminState.class, member.getAdminValue()));
@@ -46,13 +47,14 @@ final class MembersView implements View<ListMembersResponse> {
                     Cell.of(member.getWeight()),
                     page.width() == Page.Width.WIDE ? effective(status) : Cell.of(status.getEffectiveWeight()),
                     member.getAdmin() == AdminState.ADMIN_STATE_DRAINED ? admin.withTone(Cell.Tone.WARNING) : admin,
-                    Cell.of(status.getSlots()), health(status.getObservationsList()),
+                    Cell.of(status.getSlots()),
+                    health(status.getObservationsList()),
                     Cell.of(status.getObservationsList().stream()
                             .map(MembersView::observation)
                             .collect(Collectors.joining(", "))));
-        noteProblems(status, table.table());
-});
-page.table(table.table().wideOnly("SEGMENT", "SLOTS", "OBSERVATIONS"));
+            noteProblems(status, table.table());
+        });
+        page.table(table.table().wideOnly("SEGMENT", "SLOTS", "OBSERVATIONS"));
         response.getMembersList()
                 .forEach(status -> TimersText.describe(status.getTimers())
                         .forEach(phrase -> page.line(new Cell(
@@ -65,32 +67,35 @@ page.table(table.table().wideOnly("SEGMENT", "SLOTS", "OBSERVATIONS"));
     }
 
     /** Returns how many of the observers see the member up. */
-private static Cell health(List<MemberObservation> observations) {
-long up = observations.stream().filter(MembersView::isUp).count();
-if (observations.isEmpty()) {
-return Cell.of("");
-}
-Cell cell = Cell.of(up + "/" + observations.size() + " up");
-return up == observations.size() ? cell : cell.withTone(up == 0 ? Cell.Tone.BAD : Cell.Tone.WARNING);
-}
+    private static Cell health(List<MemberObservation> observations) {
+        long up = observations.stream().filter(MembersView::isUp).count();
+        if (observations.isEmpty()) {
+            return Cell.of("");
+        }
+        Cell cell = Cell.of(up + "/" + observations.size() + " up");
+        return up == observations.size() ? cell : cell.withTone(up == 0 ? Cell.Tone.BAD : Cell.Tone.WARNING);
+    }
 
-private static boolean isUp(MemberObservation observation) {
-return observation.getHealth() == Health.HEALTH_UP;
-}
+    private static boolean isUp(MemberObservation observation) {
+        return observation.getHealth() == Health.HEALTH_UP;
+    }
 
-/** Notes why a member is held down, and the observations that are not up. */
-private static void noteProblems(MemberStatus status, Table table) {
-String name = status.getMember().getPool() + "/" + status.getMember().getName();
-if (!status.getHeldDown().isEmpty()) {
-table.note("%s: held down: %s".formatted(name, status.getHeldDown()), Cell.Tone.WARNING);
-}
-String failing = status.getObservationsList().stream().filter(observation -> !isUp(observation)).map(MembersView::observation).collect(Collectors.joining(", "));
-if (!failing.isEmpty()) {
-table.note("%s: %s".formatted(name, failing), Cell.Tone.WARNING);
-}
-}
+    /** Notes why a member is held down, and the observations that are not up. */
+    private static void noteProblems(MemberStatus status, Table table) {
+        String name = status.getMember().getPool() + "/" + status.getMember().getName();
+        if (!status.getHeldDown().isEmpty()) {
+            table.note("%s: held down: %s".formatted(name, status.getHeldDown()), Cell.Tone.WARNING);
+        }
+        String failing = status.getObservationsList().stream()
+                .filter(observation -> !isUp(observation))
+                .map(MembersView::observation)
+                .collect(Collectors.joining(", "));
+        if (!failing.isEmpty()) {
+            table.note("%s: %s".formatted(name, failing), Cell.Tone.WARNING);
+        }
+    }
 
-/** Returns the member's effective weight and, if it is held down, the reason. */
+    /** Returns the member's effective weight and, if it is held down, the reason. */
     static Cell effective(MemberStatus status) {
         return status.getHeldDown().isEmpty()
                 ? Cell.of(status.getEffectiveWeight())

@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
             "The node becomes a voter once it has caught up with the Raft log and verified every slot table."
                     + " It takes over the gateway addresses of a removed node, so member routes need no change.",
             "Repeat the command to get a new token for a node that has not joined yet."
-        }, footer = "lbctl node add n4 --address 192.0.2.14")
+        },
+        footer = "lbctl node add n4 --address 192.0.2.14")
 public final class NodeAdd implements SessionCommand {
     @Parameters(
             paramLabel = "ID",

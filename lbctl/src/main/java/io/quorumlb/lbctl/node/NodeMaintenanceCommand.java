@@ -22,7 +22,13 @@ import picocli.CommandLine.Parameters;
                     + " Maintenance persists across restarts until 'off'.",
             "Exits with 1 if the request is rejected or does not complete within --timeout (default here: 3m)."
                     + " After a timeout the transition continues; repeat the command to keep waiting."
-        }, footer = {"# Move traffic away before a reboot", "lbctl node maintenance on n2 --reason 'kernel upgrade'", "# Return the node to service", "lbctl node maintenance off n2"})
+        },
+        footer = {
+            "# Move traffic away before a reboot",
+            "lbctl node maintenance on n2 --reason 'kernel upgrade'",
+            "# Return the node to service",
+            "lbctl node maintenance off n2"
+        })
 public final class NodeMaintenanceCommand implements SessionCommand {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(3);
 

@@ -13,7 +13,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Remove a node permanently. It withdraws its routes and exits, and the other nodes take over its gateway addresses.",
             "Rejected if the remaining nodes cannot continue without it. To move its traffic gracefully, run 'lbctl node maintenance on NODE' first."
-        }, footer = "lbctl node remove n4")
+        },
+        footer = "lbctl node remove n4")
 public final class NodeRemove implements SessionCommand {
     @Parameters(paramLabel = "NODE", converter = NodeIdConverter.class, description = "Node ID.")
     private String node = "";

@@ -17,7 +17,13 @@ import picocli.CommandLine.Parameters;
         description = {
             "Re-add a node after a disk loss or on a new host. The node keeps its ID; for a new host, give --address.",
             "The node does not vote until it has caught up with the Raft log. A node that still has its configuration rejoins automatically."
-        }, footer = {"# Re-add a node that lost its disk", "lbctl node replace n2", "# Move a node to a new host", "lbctl node replace n2 --address 192.0.2.22"})
+        },
+        footer = {
+            "# Re-add a node that lost its disk",
+            "lbctl node replace n2",
+            "# Move a node to a new host",
+            "lbctl node replace n2 --address 192.0.2.22"
+        })
 public final class NodeReplace implements SessionCommand {
     @Parameters(paramLabel = "NODE", converter = NodeIdConverter.class, description = "Node ID.")
     private String node = "";

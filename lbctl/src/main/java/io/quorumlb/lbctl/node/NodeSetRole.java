@@ -31,7 +31,8 @@ public abstract class NodeSetRole implements SessionCommand {
     /** Promotes a node to voter. */
     @Command(
             description =
-                    "Make a node a voter. It starts voting once it has caught up with the Raft log and verified every slot table.", footer = "lbctl node promote n4")
+                    "Make a node a voter. It starts voting once it has caught up with the Raft log and verified every slot table.",
+            footer = "lbctl node promote n4")
     public static final class Promote extends NodeSetRole {
         /** Creates the command. */
         public Promote() {
@@ -46,7 +47,8 @@ public abstract class NodeSetRole implements SessionCommand {
             description = {
                 "Make a node a non-voter. It continues to forward, probe and report.",
                 "Rejected if the remaining voters would have no quorum."
-            }, footer = "lbctl node demote n4")
+            },
+            footer = "lbctl node demote n4")
     public static final class Demote extends NodeSetRole {
         /** Creates the command. */
         public Demote() {

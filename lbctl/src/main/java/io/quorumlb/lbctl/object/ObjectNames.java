@@ -1,5 +1,7 @@
 package io.quorumlb.lbctl.object;
 
+import io.quorumlb.lbctl.session.PagedList;
+import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.proto.v1.ClusterNode;
 import io.quorumlb.proto.v1.ListListenersRequest;
 import io.quorumlb.proto.v1.ListListenersResponse;
@@ -16,8 +18,6 @@ import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.LoadBalancer;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Segment;
-import io.quorumlb.lbctl.session.PagedList;
-import io.quorumlb.lbctl.session.Session;
 import java.util.List;
 import java.util.function.Function;
 
@@ -42,9 +42,11 @@ public final class ObjectNames {
             case "LISTENER" -> listeners(session);
             case "LB" -> loadBalancers(session);
             case "SEGMENT" -> segments(session);
-            case "NODE" -> names(
-                    session.query(stub -> stub.listNodes(ListNodesRequest.getDefaultInstance())).getNodesList(),
-                    ClusterNode::getId);
+            case "NODE" ->
+                names(
+                        session.query(stub -> stub.listNodes(ListNodesRequest.getDefaultInstance()))
+                                .getNodesList(),
+                        ClusterNode::getId);
             case "CONTEXT" -> List.copyOf(session.contexts().byName().keySet());
             default -> List.of();
         };
@@ -52,31 +54,44 @@ public final class ObjectNames {
 
     private static List<String> members(Session session, String pool) {
         var request = ListMembersRequest.newBuilder().setPool(pool);
-        var pages = PagedList.of((stub, token) -> stub.listMembers(request.setPageToken(token).build()), ListMembersResponse::getNextPageToken);
-        return names(session.read(pages).getMembersList(), status -> pool + "/" + status.getMember().getName());
+        var pages = PagedList.of(
+                (stub, token) -> stub.listMembers(request.setPageToken(token).build()),
+                ListMembersResponse::getNextPageToken);
+        return names(
+                session.read(pages).getMembersList(),
+                status -> pool + "/" + status.getMember().getName());
     }
 
     private static List<String> pools(Session session) {
         var request = ListPoolsRequest.newBuilder();
-        var pages = PagedList.of((stub, token) -> stub.listPools(request.setPageToken(token).build()), ListPoolsResponse::getNextPageToken);
+        var pages = PagedList.of(
+                (stub, token) -> stub.listPools(request.setPageToken(token).build()),
+                ListPoolsResponse::getNextPageToken);
         return names(session.read(pages).getPoolsList(), Pool::getName);
     }
 
     private static List<String> listeners(Session session) {
         var request = ListListenersRequest.newBuilder();
-        var pages = PagedList.of((stub, token) -> stub.listListeners(request.setPageToken(token).build()), ListListenersResponse::getNextPageToken);
+        var pages = PagedList.of(
+                (stub, token) -> stub.listListeners(request.setPageToken(token).build()),
+                ListListenersResponse::getNextPageToken);
         return names(session.read(pages).getListenersList(), Listener::getName);
     }
 
     private static List<String> loadBalancers(Session session) {
         var request = ListLoadBalancersRequest.newBuilder();
-        var pages = PagedList.of((stub, token) -> stub.listLoadBalancers(request.setPageToken(token).build()), ListLoadBalancersResponse::getNextPageToken);
+        var pages = PagedList.of(
+                (stub, token) ->
+                        stub.listLoadBalancers(request.setPageToken(token).build()),
+                ListLoadBalancersResponse::getNextPageToken);
         return names(session.read(pages).getLoadBalancersList(), LoadBalancer::getName);
     }
 
     private static List<String> segments(Session session) {
         var request = ListSegmentsRequest.newBuilder();
-        var pages = PagedList.of((stub, token) -> stub.listSegments(request.setPageToken(token).build()), ListSegmentsResponse::getNextPageToken);
+        var pages = PagedList.of(
+                (stub, token) -> stub.listSegments(request.setPageToken(token).build()),
+                ListSegmentsResponse::getNextPageToken);
         return names(session.read(pages).getSegmentsList(), Segment::getName);
     }
 

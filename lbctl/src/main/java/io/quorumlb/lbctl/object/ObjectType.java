@@ -1,7 +1,5 @@
 package io.quorumlb.lbctl.object;
 
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.Model.PositionalParamSpec;
 import com.google.protobuf.Message;
 import io.quorumlb.lbctl.option.SelectorOption;
 import io.quorumlb.lbctl.output.ObjectFields;
@@ -19,6 +17,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.Spec;
+
 /**
  * One kind of configuration object: its names, its list RPC and its table. The {@code list}, {@code show} and {@code set}
  * commands of that kind are built from it.
@@ -89,13 +89,17 @@ public abstract class ObjectType<R extends Message, T extends Message> {
         void describe(CommandSpec spec) {
             spec.usageMessage()
                     .description("List %ss.".formatted(noun))
-                    .footer("lbctl %s list".formatted(command), "# Filter by label and show all columns", "lbctl %s list -l team=shop -o wide".formatted(command));
+                    .footer(
+                            "lbctl %s list".formatted(command),
+                            "# Filter by label and show all columns",
+                            "lbctl %s list -l team=shop -o wide".formatted(command));
         }
 
         @Override
         public ExitCode run(Session session) {
             session.showAll(
-                    PagedList.of((stub, token) -> list(stub, "", selection.selector(), token), page -> (String) field(page, "next_page_token")),
+                    PagedList.of((stub, token) -> list(stub, "", selection.selector(), token), page ->
+                            (String) field(page, "next_page_token")),
                     (response, page) -> page.table(table(objects(response))));
             return ExitCode.SUCCESS;
         }
@@ -124,7 +128,8 @@ public abstract class ObjectType<R extends Message, T extends Message> {
         public ExitCode run(Session session) {
             session.show(
                     stub -> list(stub, name.getValue(), "", ""),
-                    (response, page) -> objects(response).forEach(object -> new ObjectFields().add(object).show(page)));
+                    (response, page) -> objects(response)
+                            .forEach(object -> new ObjectFields().add(object).show(page)));
             return ExitCode.SUCCESS;
         }
     }

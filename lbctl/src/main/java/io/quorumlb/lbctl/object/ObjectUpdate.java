@@ -1,7 +1,10 @@
 package io.quorumlb.lbctl.object;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.FieldMask;
 import com.google.protobuf.Message;
+import io.grpc.Status;
+import io.quorumlb.client.RejectedException;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.ApplyRequest;
@@ -9,7 +12,10 @@ import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.WriteOptions;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
+
 /**
  * A change to one object, derived from its current state.
  *
@@ -19,7 +25,9 @@ public record ObjectUpdate<T extends Message>(T before, T after, long revision) 
     /** Returns the object in the response to a request by name. */
     public static <T> T only(List<T> objects) {
         if (objects.size() != 1) {
-            throw new CommandFailure(ExitCode.UNKNOWN, "the node returned %d objects for one name; retry on another node".formatted(objects.size()));
+            throw new CommandFailure(
+                    ExitCode.UNKNOWN,
+                    "the node returned %d objects for one name; retry on another node".formatted(objects.size()));
         }
         return objects.getFirst();
     }
@@ -32,7 +40,53 @@ public record ObjectUpdate<T extends Message>(T before, T after, long revision) 
                 .orElseThrow();
         return stub.apply(ApplyRequest.newBuilder()
                 .setSite(Site.newBuilder().addRepeatedField(list, after))
-                .setOptions(WriteOptions.newBuilder().setExpectedRevision(revision))
+                .setOptions(precondition())
                 .build());
+    }
+
+    /**
+     * Sends the changed fields through an update RPC. Uses {@link #apply} if the node predates that RPC, and if nothing
+     * differs, which a field mask cannot express.
+     *
+     * @param rpc sends the mask and the options, and converts the response
+     */
+    public ApplyResponse send(ControlServiceBlockingStub stub, BiFunction<FieldMask, WriteOptions, ApplyResponse> rpc) {
+        List<String> paths = changedPaths(before, after);
+        if (paths.isEmpty()) {
+            return apply(stub);
+        }
+        try {
+            return rpc.apply(FieldMask.newBuilder().addAllPaths(paths).build(), precondition());
+        } catch (RejectedException e) {
+            if (e.code() != Status.Code.UNIMPLEMENTED) {
+                throw e;
+            }
+            return apply(stub);
+        }
+    }
+
+    private WriteOptions precondition() {
+        return WriteOptions.newBuilder().setExpectedRevision(revision).build();
+    }
+
+    private static List<String> changedPaths(Message before, Message after) {
+        List<String> paths = new ArrayList<>();
+        for (FieldDescriptor field : after.getDescriptorForType().getFields()) {
+            if (before.getField(field) instanceof Message old && after.getField(field) instanceof Message nested) {
+                changedPaths(old, nested).forEach(path -> paths.add(field.getName() + "." + path));
+            } else if (!isolate(field, before).equals(isolate(field, after))) {
+                paths.add(field.getName());
+            }
+        }
+        return paths;
+    }
+
+    /** Isolates a field, so that equality covers its presence and ignores the order of map entries. */
+    private static Message isolate(FieldDescriptor field, Message message) {
+        Message.Builder isolated = message.newBuilderForType();
+        if (field.isRepeated() || message.hasField(field)) {
+            isolated.setField(field, message.getField(field));
+        }
+        return isolated.build();
     }
 }

@@ -11,8 +11,7 @@ public final class CommitWait {
     @Option(
             names = "--wait",
             paramLabel = "none|committed",
-            description =
-                    "Wait level: none or committed. They are equivalent, because a write always responds after its commit.")
+            description = "Wait level. Both are equivalent, because a write always responds after its commit.")
     private Optional<WaitLevel> level = Optional.empty();
 
     /**

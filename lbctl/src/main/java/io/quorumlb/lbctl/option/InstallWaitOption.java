@@ -10,8 +10,8 @@ public final class InstallWaitOption {
     @Option(
             names = "--wait",
             paramLabel = "none|committed|installed|serving",
-            description = "Wait level: none, committed, installed (every reachable node has verified the change in its"
-                    + " switch) or serving (the member also receives traffic). none equals committed.")
+            description =
+                    "Wait until the change is committed (none is the same), until every reachable node has verified it in its switch (installed), or until the member also receives traffic (serving).")
     private Optional<WaitLevel> level = Optional.empty();
 
     /**

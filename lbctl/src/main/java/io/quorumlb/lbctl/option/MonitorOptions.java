@@ -21,10 +21,7 @@ public final class MonitorOptions {
             .setFall(3)
             .build();
 
-    @Option(
-            names = "--monitor",
-            paramLabel = "http|https|tcp|tls|grpc|udp",
-            description = "Probe type. Default: http.")
+    @Option(names = "--monitor", paramLabel = "http|https|tcp|tls|grpc|udp", description = "Probe type. Default: http.")
     private Optional<String> type = Optional.empty();
 
     @Mixin

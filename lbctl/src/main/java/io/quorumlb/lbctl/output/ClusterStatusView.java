@@ -57,16 +57,17 @@ public final class ClusterStatusView implements View<GetClusterStatusResponse> {
 
     private static Table pools(GetClusterStatusResponse status) {
         Table table = new Table(
-                "POOL",
-                "NODE",
-                ">GENERATION",
-                "ALGORITHM",
-                "EXPECTED",
-                "BUILT",
-                "INSTALLED",
-                "STATE",
-                ">AGE",
-                "DETAIL").wideOnly("BUILT", "AGE", "DETAIL");
+                        "POOL",
+                        "NODE",
+                        ">GENERATION",
+                        "ALGORITHM",
+                        "EXPECTED",
+                        "BUILT",
+                        "INSTALLED",
+                        "STATE",
+                        ">AGE",
+                        "DETAIL")
+                .wideOnly("BUILT", "AGE", "DETAIL");
         for (PoolStatus pool : status.getPoolsList()) {
             String algorithm = EnumNames.lower(HashAlgorithm.class, pool.getAlgorithmValue());
             for (NodeStatus node : status.getNodesList()) {
@@ -75,8 +76,12 @@ public final class ClusterStatusView implements View<GetClusterStatusResponse> {
                         .findFirst();
                 Cell name = Cell.of(pool.getName());
                 Cell nodeName = Cell.of(node.getNode());
-                report.map(found -> detail(pool, node, found)).filter(detail -> !detail.isEmpty()).ifPresent(detail -> table.note("pool %s on %s: %s".formatted(pool.getName(), node.getNode(), detail), Cell.Tone.WARNING));
-report.ifPresentOrElse(
+                report.map(found -> detail(pool, node, found))
+                        .filter(detail -> !detail.isEmpty())
+                        .ifPresent(detail -> table.note(
+                                "pool %s on %s: %s".formatted(pool.getName(), node.getNode(), detail),
+                                Cell.Tone.WARNING));
+                report.ifPresentOrElse(
                         found -> table.row(
                                 name,
                                 nodeName,

@@ -1,7 +1,5 @@
 package io.quorumlb.lbctl.output;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.PeerTls;
@@ -13,6 +11,8 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,11 +43,12 @@ public final class NodeTable {
 
     /** Returns the table with each node's certificate expiry date and peer TLS mode. */
     public static Table withCertificates(List<NodeStatus> nodes, Page.Width width) {
-        Table table = new Table(Stream.concat(HEADINGS.stream(), Stream.of("CERTIFICATE UNTIL", "PEER TLS")).toArray(String[]::new))
+        Table table = new Table(Stream.concat(HEADINGS.stream(), Stream.of("CERTIFICATE UNTIL", "PEER TLS"))
+                        .toArray(String[]::new))
                 .wideOnly("TERM", "LEADER", "APPLIED", "PEER TLS");
         var rows = new NodeTable(table, width);
-        nodes.forEach(node ->
-                table.row(Stream.concat(rows.cells(node).stream(), Stream.of(certificate(node.getReport()), peerTls(node)))
+        nodes.forEach(node -> table.row(
+                Stream.concat(rows.cells(node).stream(), Stream.of(certificate(node.getReport()), peerTls(node)))
                         .toArray(Cell[]::new)));
         return table;
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+
 /** Fills a table of configuration objects. Its wide form ends with each object's labels, revision and ID. */
 public final class ObjectTable {
     private static final String ID = ">ID";

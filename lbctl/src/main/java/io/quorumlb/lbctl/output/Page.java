@@ -6,8 +6,8 @@ import java.util.stream.Collectors;
 
 /** A buffer of human-readable output lines. */
 public final class Page {
-/** The terminal width that default tables and help texts fit. */
-public static final int COLUMNS = 100;
+    /** The terminal width that default tables and help texts fit. */
+    public static final int COLUMNS = 100;
 
     private final Palette palette;
     private final Width width;

@@ -61,7 +61,10 @@ public final class Table {
     }
 
     private List<Integer> indexes(String name) {
-        List<Integer> found = IntStream.range(0, columns.size()).filter(i -> columns.get(i).name().equals(name)).boxed().toList();
+        List<Integer> found = IntStream.range(0, columns.size())
+                .filter(i -> columns.get(i).name().equals(name))
+                .boxed()
+                .toList();
         if (found.isEmpty()) {
             throw new IllegalArgumentException("no column " + name);
         }
@@ -89,7 +92,9 @@ public final class Table {
     public List<String> lines(Palette palette, Page.Width form) {
         boolean wide = form == Page.Width.WIDE;
         List<List<Cell>> all = new ArrayList<>();
-        all.add(columns.stream().map(column -> new Cell(column.name(), Cell.Tone.HEADING)).toList());
+        all.add(columns.stream()
+                .map(column -> new Cell(column.name(), Cell.Tone.HEADING))
+                .toList());
         all.addAll(rows);
         SortedMap<Integer, Integer> widths = new TreeMap<>();
         for (int i = 0; i < columns.size(); i++) {
@@ -112,7 +117,10 @@ public final class Table {
 
     /** Narrows the widest truncatable column until the table fits or all such columns are at their minimum. */
     private void shrink(SortedMap<Integer, Integer> widths) {
-        int total = widths.values().stream().mapToInt(width -> width + SEPARATOR.length()).sum() - SEPARATOR.length();
+        int total = widths.values().stream()
+                        .mapToInt(width -> width + SEPARATOR.length())
+                        .sum()
+                - SEPARATOR.length();
         for (int excess = total - Page.COLUMNS; excess > 0; excess--) {
             Optional<Map.Entry<Integer, Integer>> widest = widths.entrySet().stream()
                     .filter(column -> truncated.contains(column.getKey()) && column.getValue() > TRUNCATED_WIDTH_MIN)
@@ -129,7 +137,10 @@ public final class Table {
         widths.forEach((index, width) -> {
             Cell cell = fit(row.get(index), width);
             String padding = " ".repeat(width - cell.text().length());
-            parts.add(columns.get(index).alignment() == Alignment.RIGHT ? padding + palette.paint(cell) : palette.paint(cell) + padding);
+            parts.add(
+                    columns.get(index).alignment() == Alignment.RIGHT
+                            ? padding + palette.paint(cell)
+                            : palette.paint(cell) + padding);
         });
         return String.join(SEPARATOR, parts).stripTrailing();
     }

@@ -1,6 +1,5 @@
 package io.quorumlb.lbctl.pool;
 
-import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.lbctl.object.ObjectType;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.DurationText;
@@ -12,8 +11,10 @@ import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ListHealthMonitorsRequest;
 import io.quorumlb.proto.v1.ListHealthMonitorsResponse;
+import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.PoolMonitor;
 import java.util.List;
+
 /** Describes health monitors for the generic object commands. */
 public final class HealthMonitorType extends ObjectType<ListHealthMonitorsResponse, PoolMonitor> {
     /** Creates the type. */
@@ -22,8 +23,13 @@ public final class HealthMonitorType extends ObjectType<ListHealthMonitorsRespon
     }
 
     @Override
-    protected ListHealthMonitorsResponse list(ControlServiceBlockingStub stub, String name, String selector, String pageToken) {
-        return stub.listHealthMonitors(ListHealthMonitorsRequest.newBuilder().setName(name).setLabelSelector(selector).setPageToken(pageToken).build());
+    protected ListHealthMonitorsResponse list(
+            ControlServiceBlockingStub stub, String name, String selector, String pageToken) {
+        return stub.listHealthMonitors(ListHealthMonitorsRequest.newBuilder()
+                .setName(name)
+                .setLabelSelector(selector)
+                .setPageToken(pageToken)
+                .build());
     }
 
     @Override
@@ -33,7 +39,7 @@ public final class HealthMonitorType extends ObjectType<ListHealthMonitorsRespon
 
     @Override
     protected Table table(List<PoolMonitor> objects) {
-        var table = new ObjectTable( "POOL", "TYPE", "ASKS", ">INTERVAL", ">TIMEOUT", ">FAST", ">RISE", ">FALL");
+        var table = new ObjectTable("POOL", "TYPE", "ASKS", ">INTERVAL", ">TIMEOUT", ">FAST", ">RISE", ">FALL");
         objects.forEach(entry -> {
             HealthMonitor monitor = entry.getMonitor();
             table.row(

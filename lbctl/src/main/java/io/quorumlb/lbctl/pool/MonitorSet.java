@@ -17,7 +17,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Updates a pool's health monitor. */
-@Command(description = "Update a pool's health monitor. Omitted options keep their current values.", footer = {"# Probe another path and accept only status 200", "lbctl monitor set web --path /ready --expect-status 200", "# Probe over HTTPS with a private CA", "lbctl monitor set web --monitor https --probe-ca members-ca.crt"})
+@Command(
+        description = "Update a pool's health monitor. Omitted options keep their current values.",
+        footer = {
+            "# Probe another path and accept only status 200",
+            "lbctl monitor set web --path /ready --expect-status 200",
+            "# Probe over HTTPS with a private CA",
+            "lbctl monitor set web --monitor https --probe-ca members-ca.crt"
+        })
 public final class MonitorSet implements SessionCommand {
     @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";

@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
 /** Removes deleted members from the base of a pool's slot table. */
 @Command(
         description = "Remove deleted members from a pool's slot table. This moves slots of other members,"
-                + " so preview it with --dry-run.", footer = {"# Preview the slot movement", "lbctl pool compact web --dry-run"})
+                + " so preview it with --dry-run.",
+        footer = {"# Preview the slot movement", "lbctl pool compact web --dry-run"})
 public final class PoolCompact implements SessionCommand {
     @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String name = "";

@@ -1,10 +1,8 @@
 package io.quorumlb.lbctl.pool;
 
 import io.quorumlb.lbctl.option.CountConverter;
-import io.quorumlb.lbctl.option.GuardOptions;
 import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.LabelOptions;
-import io.quorumlb.lbctl.option.MonitorOptions;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -14,20 +12,30 @@ import io.quorumlb.proto.v1.CreatePoolRequest;
 import io.quorumlb.proto.v1.CreatePoolResponse;
 import io.quorumlb.proto.v1.HashAlgorithm;
 import io.quorumlb.proto.v1.Pool;
-import io.quorumlb.proto.v1.PoolGuards;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Creates a pool. */
-@Command(description = "Create a pool.", footer = {"# Create a pool with an HTTP health check", "lbctl pool create web --path /health", "# Create a pool with a TCP health check every 2 seconds", "lbctl pool create db --monitor tcp --interval 2s", "# Serve port 8443 of the same members, with its own health check", "lbctl pool create web-tls --follow web --port 8443 --monitor tls"})
+@Command(
+        description = "Create a pool.",
+        footer = {
+            "# Create a pool with an HTTP health check",
+            "lbctl pool create web --path /health",
+            "# Create a pool with a TCP health check every 2 seconds",
+            "lbctl pool create db --monitor tcp --interval 2s",
+            "# Serve port 8443 of the same members, with its own health check",
+            "lbctl pool create web-tls --follow web --port 8443 --monitor tls"
+        })
 public final class PoolCreate implements SessionCommand {
     @Parameters(paramLabel = "NAME", description = "Pool name: 1..63 characters from A-Z, a-z, 0-9, '.', '_' and '-'.")
     private String name = "";
 
-    @Option(names = "--algorithm", paramLabel = "1|2", description = "Slot table algorithm version, 1 or 2. Default: 2.")
+    @Option(
+            names = "--algorithm",
+            paramLabel = "1|2",
+            description = "Slot table algorithm version, 1 or 2. Default: 2.")
     private String algorithm = "2";
 
     @Option(
@@ -37,8 +45,8 @@ public final class PoolCreate implements SessionCommand {
             description = "Number of slots, a power of two in 256..65536. Default: 1024.")
     private int slots = 1024;
 
-@Mixin
-private final PoolOptions options = new PoolOptions();
+    @Mixin
+    private final PoolOptions options = new PoolOptions();
 
     @Mixin
     private final LabelOptions labels = new LabelOptions();
@@ -53,7 +61,6 @@ private final PoolOptions options = new PoolOptions();
                 .setAlgorithm(EnumNames.parse(
                         HashAlgorithm.values(), algorithm.startsWith("v") ? algorithm : "v" + algorithm, "--algorithm"))
                 .setSlots(slots)
-                
                 .putAllLabels(labels.labels());
         options.applyTo(pool);
         var request = CreatePoolRequest.newBuilder().setPool(pool).build();

@@ -14,7 +14,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Compares two generations of a pool. */
-@Command(description = "Compare two generations of a pool. Exits with 1 if any slot moved.", footer = {"# Compare generation 7 with the current generation", "lbctl pool diff web 7"})
+@Command(
+        description = "Compare two generations of a pool. Exits with 1 if any slot moved.",
+        footer = {"# Compare generation 7 with the current generation", "lbctl pool diff web 7"})
 public final class PoolDiff implements SessionCommand {
     private static final int BAR_MAX = 30;
 
@@ -56,8 +58,8 @@ public final class PoolDiff implements SessionCommand {
                         diff.getMoved(),
                         diff.getSlotsAfter(),
                         diff.getForeignMoved()));
-        Table table =
-                new Table("MEMBER", "ADDRESS", "WEIGHT", "EFFECTIVE", ">SLOTS", ">DIFFERENCE", "BEFORE AND AFTER").wideOnly("ADDRESS");
+        Table table = new Table("MEMBER", "ADDRESS", "WEIGHT", "EFFECTIVE", ">SLOTS", ">DIFFERENCE", "BEFORE AND AFTER")
+                .wideOnly("ADDRESS");
         int maxSlots = diff.getMembersList().stream()
                 .mapToInt(member -> Math.max(member.getMemberSlotsBefore(), member.getMemberSlotsAfter()))
                 .max()

@@ -19,7 +19,13 @@ import picocli.CommandLine.Parameters;
 /** Shows or updates a pool's guards. */
 @Command(
         description =
-                "Show or update a pool's guards (safety limits). Guards limit how much and how often the slot table changes.", footer = {"# Show the guards", "lbctl pool guards web", "# Let a change move up to 80%% of the slots", "lbctl pool guards web --max-moved 80%%"})
+                "Show or update a pool's guards (safety limits). Guards limit how much and how often the slot table changes.",
+        footer = {
+            "# Show the guards",
+            "lbctl pool guards web",
+            "# Let a change move up to 80%% of the slots",
+            "lbctl pool guards web --max-moved 80%%"
+        })
 public final class PoolGuardsCommand implements SessionCommand {
     @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";

@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
 /** Lists the generations of a pool. */
 @Command(
         description = "List a pool's generations, newest first. Shows when the responding node applied each retained"
-                + " generation, and why. -o wide adds digests and the observations behind each generation.", footer = {"# Show the last five generations", "lbctl pool history web --limit 5"})
+                + " generation, and why. -o wide adds digests and the observations behind each generation.",
+        footer = {"# Show the last five generations", "lbctl pool history web --limit 5"})
 public final class PoolHistory implements SessionCommand {
     @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";
@@ -51,8 +52,9 @@ public final class PoolHistory implements SessionCommand {
 
     private static void show(ListGenerationsResponse response, Page page) {
         boolean wide = page.width() == Page.Width.WIDE;
-        Table table = new Table(
-                ">GENERATION", ">REVISION", "TIME", "CAUSE", ">ELIGIBLE", "REASON", "SEEN BY", "DIGEST").wideOnly("SEEN BY", "DIGEST").truncate("REASON");
+        Table table = new Table(">GENERATION", ">REVISION", "TIME", "CAUSE", ">ELIGIBLE", "REASON", "SEEN BY", "DIGEST")
+                .wideOnly("SEEN BY", "DIGEST")
+                .truncate("REASON");
         for (Generation generation : response.getGenerationsList()) {
             table.row(
                     Cell.of(generation.getNumber()),
@@ -61,7 +63,8 @@ public final class PoolHistory implements SessionCommand {
                     Cell.of(EnumNames.lower(GenerationCause.class, generation.getCauseValue())),
                     Cell.of("%d/%d".formatted(generation.getEligible(), generation.getMembers())),
                     Cell.of(generation.getReason()),
-                    Cell.of(seenBy(generation)), Cell.of(ClusterStatusView.shortDigest(generation.getExpectedDigest())));
+                    Cell.of(seenBy(generation)),
+                    Cell.of(ClusterStatusView.shortDigest(generation.getExpectedDigest())));
         }
         page.table(table);
         if (wide) {

@@ -11,7 +11,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Sets the number of eligible members that an empty pool needs to serve again. */
-@Command(description = "Set how many members an empty pool needs to serve again.", footer = "lbctl pool min-eligible web 2")
+@Command(
+        description = "Set how many members an empty pool needs to serve again.",
+        footer = "lbctl pool min-eligible web 2")
 public final class PoolMinEligible implements SessionCommand {
     @Parameters(index = "0", paramLabel = "POOL", description = "Pool name.")
     private String pool = "";

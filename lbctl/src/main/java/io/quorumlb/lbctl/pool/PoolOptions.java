@@ -3,18 +3,23 @@ package io.quorumlb.lbctl.pool;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.GuardOptions;
 import io.quorumlb.lbctl.option.MonitorOptions;
-import io.quorumlb.proto.v1.PoolGuards;
-import picocli.CommandLine.Mixin;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.PoolGuards;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The settings of a pool, shared by {@code pool create} and {@code pool set}. Omitted options leave their fields unchanged. */
 final class PoolOptions {
-@Option(names = "--min-eligible", paramLabel = "N", converter = CountConverter.MembersOrDefault.class, description = "Eligible members that an empty pool needs to serve again, 1..65535; capped at the number of enabled members. Default: 1.")
-private Optional<Integer> minEligible = Optional.empty();
+    @Option(
+            names = "--min-eligible",
+            paramLabel = "N",
+            converter = CountConverter.MembersOrDefault.class,
+            description =
+                    "Eligible members that an empty pool needs to serve again, 1..65535; capped at the number of enabled members. Default: 1.")
+    private Optional<Integer> minEligible = Optional.empty();
 
     @Option(
             names = "--follow",
@@ -30,27 +35,27 @@ private Optional<Integer> minEligible = Optional.empty();
             description = "Port of all members, 1..65535. Requires --follow.")
     private Optional<Integer> port = Optional.empty();
 
-@Mixin
-private final MonitorOptions monitor = new MonitorOptions();
+    @Mixin
+    private final MonitorOptions monitor = new MonitorOptions();
 
-@Mixin
-private final GuardOptions guards = new GuardOptions();
+    @Mixin
+    private final GuardOptions guards = new GuardOptions();
 
     /**
      * Applies the options to a pool.
      *
      * @throws CommandFailure if a linked pool has no port, or an unlinked pool has one
      */
-void applyTo(Pool.Builder desired) {
-minEligible.ifPresent(desired::setMinEligible);
-desired.setMonitor(desired.hasMonitor() ? monitor.applyTo(desired.getMonitor()) : monitor.newMonitor());
-if (!guards.guards().equals(PoolGuards.getDefaultInstance())) {
-desired.mergeGuards(guards.guards());
-}
-applyFollow(desired);
-}
+    void applyTo(Pool.Builder desired) {
+        minEligible.ifPresent(desired::setMinEligible);
+        desired.setMonitor(desired.hasMonitor() ? monitor.applyTo(desired.getMonitor()) : monitor.newMonitor());
+        if (!guards.guards().equals(PoolGuards.getDefaultInstance())) {
+            desired.mergeGuards(guards.guards());
+        }
+        applyFollow(desired);
+    }
 
-private void applyFollow(Pool.Builder desired) {
+    private void applyFollow(Pool.Builder desired) {
         follow.ifPresent(name -> desired.setFollow(name.strip()));
         port.ifPresent(desired::setPort);
         if (desired.getFollow().isEmpty() && follow.isPresent()) {

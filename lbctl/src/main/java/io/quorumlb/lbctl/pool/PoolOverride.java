@@ -13,7 +13,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Lets the next generation of a pool bypass its guards. */
-@Command(description = "Bypass a pool's guards for one generation. Review the change first with 'lbctl pool plan'.", footer = {"# Release the change that is held after generation 12", "lbctl pool override web --generation 12"})
+@Command(
+        description = "Bypass a pool's guards for one generation. Review the change first with 'lbctl pool plan'.",
+        footer = {"# Release the change that is held after generation 12", "lbctl pool override web --generation 12"})
 public final class PoolOverride implements SessionCommand {
     @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";

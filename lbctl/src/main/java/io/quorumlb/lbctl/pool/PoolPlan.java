@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
 /** Shows the leader's next change to a pool and the guards that hold it back. */
 @Command(
         description = "Show a pool's pending change and the guards that hold it. Lists the effect on each member's"
-                + " slots. COLLATERAL counts lost slots that no change in effective weight required.", footer = "lbctl pool plan web")
+                + " slots. COLLATERAL counts lost slots that no change in effective weight required.",
+        footer = "lbctl pool plan web")
 public final class PoolPlan implements SessionCommand {
     @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";

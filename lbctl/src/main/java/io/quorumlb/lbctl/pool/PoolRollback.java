@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
 /** Restores the member configuration of an earlier generation. */
 @Command(
         description = "Restore a pool's members to an earlier generation. Restores weights, ceilings and admin states,"
-                + " and drains members created since. Health checks and guards still apply.", footer = {"# Preview a rollback to generation 7", "lbctl pool rollback web 7 --dry-run"})
+                + " and drains members created since. Health checks and guards still apply.",
+        footer = {"# Preview a rollback to generation 7", "lbctl pool rollback web 7 --dry-run"})
 public final class PoolRollback implements SessionCommand {
     @Parameters(index = "0", paramLabel = "POOL", description = "Pool name.")
     private String pool = "";

@@ -1,16 +1,10 @@
 package io.quorumlb.lbctl.pool;
 
-import io.quorumlb.lbctl.option.CountConverter;
-import io.quorumlb.lbctl.option.GuardOptions;
 import io.quorumlb.lbctl.option.LabelUpdateOptions;
-import io.quorumlb.lbctl.option.MonitorOptions;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
-import io.quorumlb.proto.v1.ListPoolsRequest;
-import io.quorumlb.proto.v1.ListPoolsResponse;
 import io.quorumlb.proto.v1.Pool;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,13 +13,19 @@ import picocli.CommandLine.Parameters;
 /** Updates a pool in one revision. */
 @Command(
         description =
-                "Update a pool. Sets the linked pool, monitor, guards, min-eligible and labels in one revision. Omitted options keep their current values.", footer = {"# Change two settings in one revision", "lbctl pool set web --min-eligible 2 --panic 30%%", "# Replace a label", "lbctl pool set web --label team=shop --unlabel owner"})
+                "Update a pool. Sets the linked pool, monitor, guards, min-eligible and labels in one revision. Omitted options keep their current values.",
+        footer = {
+            "# Change two settings in one revision",
+            "lbctl pool set web --min-eligible 2 --panic 30%%",
+            "# Replace a label",
+            "lbctl pool set web --label team=shop --unlabel owner"
+        })
 public final class PoolSet implements SessionCommand {
     @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String name = "";
 
-@Mixin
-private final PoolOptions options = new PoolOptions();
+    @Mixin
+    private final PoolOptions options = new PoolOptions();
 
     @Option(names = "--unfollow", description = "Stop following another pool and keep the current members.")
     private boolean unfollow;
@@ -41,12 +41,8 @@ private final PoolOptions options = new PoolOptions();
     }
 
     private Pool update(Pool before) {
-        Pool.Builder pool = before.toBuilder()
-                .clearOverride()
-                
-                .clearLabels()
-                .putAllLabels(labels.applyTo(before.getLabelsMap()));
-        
+        Pool.Builder pool = before.toBuilder().clearLabels().putAllLabels(labels.applyTo(before.getLabelsMap()));
+
         if (unfollow) {
             pool.clearFollow().clearPort();
         }

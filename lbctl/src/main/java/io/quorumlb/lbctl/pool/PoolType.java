@@ -1,20 +1,26 @@
 package io.quorumlb.lbctl.pool;
 
-import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.lbctl.object.ObjectType;
+import io.quorumlb.lbctl.object.ObjectUpdate;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.MonitorText;
 import io.quorumlb.lbctl.output.ObjectTable;
 import io.quorumlb.lbctl.output.Table;
+import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.HashAlgorithm;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ListPoolsRequest;
 import io.quorumlb.proto.v1.ListPoolsResponse;
+import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.UpdatePoolRequest;
+import io.quorumlb.proto.v1.UpdatePoolResponse;
 import java.util.List;
+import java.util.function.Function;
+
 /** Describes pools for the generic object commands. */
 public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
     /** Creates the type. */
@@ -24,12 +30,37 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
 
     @Override
     protected ListPoolsResponse list(ControlServiceBlockingStub stub, String name, String selector, String pageToken) {
-        return stub.listPools(ListPoolsRequest.newBuilder().setName(name).setLabelSelector(selector).setPageToken(pageToken).build());
+        return stub.listPools(ListPoolsRequest.newBuilder()
+                .setName(name)
+                .setLabelSelector(selector)
+                .setPageToken(pageToken)
+                .build());
     }
 
     @Override
     protected List<Pool> objects(ListPoolsResponse response) {
         return response.getPoolsList();
+    }
+
+    @Override
+    protected Function<ControlServiceBlockingStub, ApplyResponse> write(ObjectUpdate<Pool> read) {
+        // A pending guard override is state, not configuration.
+        var update = new ObjectUpdate<>(
+                read.before().toBuilder().clearOverride().build(),
+                read.after().toBuilder().clearOverride().build(),
+                read.revision());
+        return stub -> update.send(stub, (mask, options) -> {
+            UpdatePoolResponse response = stub.updatePool(UpdatePoolRequest.newBuilder()
+                    .setPool(update.after())
+                    .setUpdateMask(mask)
+                    .setOptions(options)
+                    .build());
+            return ApplyResponse.newBuilder()
+                    .setRevision(response.getRevision())
+                    .addAllChanges(response.getChangesList())
+                    .addAllWarnings(response.getWarningsList())
+                    .build();
+        });
     }
 
     @Override
@@ -71,6 +102,8 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
                                     ? ""
                                     : "%s on port %d".formatted(pool.getFollow(), pool.getPort())));
         });
-        return table.table().wideOnly("TIMEOUT", "FAST", "RISE", "FALL", "MIN-ELIGIBLE").truncate("ASKS");
+        return table.table()
+                .wideOnly("TIMEOUT", "FAST", "RISE", "FALL", "MIN-ELIGIBLE")
+                .truncate("ASKS");
     }
 }

@@ -24,7 +24,13 @@ import picocli.CommandLine.Parameters;
             "Change a pool's algorithm or slot count. All nodes build the new table next to the current one."
                     + " It takes effect once all have built the same table, and is abandoned after ten minutes.",
             "Without --algorithm or --slots, shows the pending upgrade and the nodes it is waiting for."
-        }, footer = {"# Preview a larger slot table", "lbctl pool upgrade web --slots 4096 --dry-run", "# Switch to algorithm version 2", "lbctl pool upgrade web --algorithm 2"})
+        },
+        footer = {
+            "# Preview a larger slot table",
+            "lbctl pool upgrade web --slots 4096 --dry-run",
+            "# Switch to algorithm version 2",
+            "lbctl pool upgrade web --algorithm 2"
+        })
 public final class PoolUpgrade implements SessionCommand {
     /** The cluster abandons an upgrade after this time, so only then is the outcome certain. */
     private static final Duration UPGRADE_MAX = Duration.ofMinutes(10);

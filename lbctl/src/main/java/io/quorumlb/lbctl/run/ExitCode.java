@@ -4,7 +4,9 @@ package io.quorumlb.lbctl.run;
 public enum ExitCode {
     SUCCESS(0, "The command succeeded, or the condition is true."),
     FAILURE(1, "The request was rejected, the condition is false, or a change was not verified in time."),
-    UNKNOWN(2, "The result is unknown: no node responded, too few nodes reported, or a write may or may not have committed."),
+    UNKNOWN(
+            2,
+            "The result is unknown: no node responded, too few nodes reported, or a write may or may not have committed."),
     USAGE(64, "The command line is invalid.");
 
     private final int status;

@@ -18,7 +18,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Creates a segment. */
-@Command(description = "Create a segment.", footer = {"# Create a segment with one gateway address per node", "lbctl segment create rack1 10.20.0.0/24 --gateway n1=10.20.0.251 --gateway n2=10.20.0.252"})
+@Command(
+        description = "Create a segment.",
+        footer = {
+            "# Create a segment with one gateway address per node",
+            "lbctl segment create rack1 10.20.0.0/24 --gateway n1=10.20.0.251 --gateway n2=10.20.0.252"
+        })
 public final class SegmentCreate implements SessionCommand {
     @Parameters(
             index = "0",

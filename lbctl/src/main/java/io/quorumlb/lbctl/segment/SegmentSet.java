@@ -5,8 +5,6 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.Gateway;
-import io.quorumlb.proto.v1.ListSegmentsRequest;
-import io.quorumlb.proto.v1.ListSegmentsResponse;
 import io.quorumlb.proto.v1.Segment;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +17,11 @@ import picocli.CommandLine.Parameters;
 /** Updates a segment in one revision. */
 @Command(
         description =
-                "Update a segment. Sets the address families, gateways and labels in one revision. Omitted options keep their current values.", footer = {"# Add IPv6 to an IPv4 segment", "lbctl segment set rack1 --prefix6 fd00:20::/64 --gateway n1=fd00:20::251"})
+                "Update a segment. Sets the address families, gateways and labels in one revision. Omitted options keep their current values.",
+        footer = {
+            "# Add IPv6 to an IPv4 segment",
+            "lbctl segment set rack1 --prefix6 fd00:20::/64 --gateway n1=fd00:20::251"
+        })
 public final class SegmentSet implements SessionCommand {
     private static final String NONE = "none";
 

@@ -12,6 +12,7 @@ import io.quorumlb.proto.v1.Segment;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 /** Describes segments for the generic object commands. */
 public final class SegmentType extends ObjectType<ListSegmentsResponse, Segment> {
     /** Creates the type. */
@@ -20,8 +21,13 @@ public final class SegmentType extends ObjectType<ListSegmentsResponse, Segment>
     }
 
     @Override
-    protected ListSegmentsResponse list(ControlServiceBlockingStub stub, String name, String selector, String pageToken) {
-        return stub.listSegments(ListSegmentsRequest.newBuilder().setName(name).setLabelSelector(selector).setPageToken(pageToken).build());
+    protected ListSegmentsResponse list(
+            ControlServiceBlockingStub stub, String name, String selector, String pageToken) {
+        return stub.listSegments(ListSegmentsRequest.newBuilder()
+                .setName(name)
+                .setLabelSelector(selector)
+                .setPageToken(pageToken)
+                .build());
     }
 
     @Override
@@ -31,27 +37,35 @@ public final class SegmentType extends ObjectType<ListSegmentsResponse, Segment>
 
     @Override
     protected Table table(List<Segment> objects) {
-        var table = new ObjectTable( "SEGMENT", ">ID", "PREFIX", "GATEWAYS", "AWAY FROM HOME");
-        objects
-                .forEach(segment -> table.row(
-                        segment.getId(),
-                        segment.getLabelsMap(),
-                        segment.getRevision(),
-                        Cell.of(segment.getName()),
-                        Cell.of(segment.getId()),
-                        Cell.of(Stream.of(segment.getPrefix(), segment.getPrefix6())
-                                .filter(prefix -> !prefix.isEmpty())
-                                .collect(Collectors.joining(", "))),
-                        Cell.of(segment.getGatewaysList().stream()
-                                .map(gateway -> gateway.getNode() + "=" + gateway.getAddress())
-                                .collect(Collectors.joining(", "))),
-                        Cell.of(segment.getGatewaysList().stream()
-                                .filter(SegmentType::isFailedOver)
-                                .map(gateway -> gateway.getAddress() + " at " + gateway.getOwner())
-                                .collect(Collectors.joining(", ")))));
-        objects.forEach(segment -> segment.getGatewaysList().stream().filter(SegmentType::isFailedOver).forEach(gateway -> table.table().note(
-"segment %s: gateway %s of %s has failed over to %s".formatted(segment.getName(), gateway.getAddress(), gateway.getNode(), gateway.getOwner()), Cell.Tone.WARNING)));
-return table.table().wideOnly("AWAY FROM HOME").truncate("GATEWAYS");
+        var table = new ObjectTable("SEGMENT", ">ID", "PREFIX", "GATEWAYS", "AWAY FROM HOME");
+        objects.forEach(segment -> table.row(
+                segment.getId(),
+                segment.getLabelsMap(),
+                segment.getRevision(),
+                Cell.of(segment.getName()),
+                Cell.of(segment.getId()),
+                Cell.of(Stream.of(segment.getPrefix(), segment.getPrefix6())
+                        .filter(prefix -> !prefix.isEmpty())
+                        .collect(Collectors.joining(", "))),
+                Cell.of(segment.getGatewaysList().stream()
+                        .map(gateway -> gateway.getNode() + "=" + gateway.getAddress())
+                        .collect(Collectors.joining(", "))),
+                Cell.of(segment.getGatewaysList().stream()
+                        .filter(SegmentType::isFailedOver)
+                        .map(gateway -> gateway.getAddress() + " at " + gateway.getOwner())
+                        .collect(Collectors.joining(", ")))));
+        objects.forEach(segment -> segment.getGatewaysList().stream()
+                .filter(SegmentType::isFailedOver)
+                .forEach(gateway -> table.table()
+                        .note(
+                                "segment %s: gateway %s of %s has failed over to %s"
+                                        .formatted(
+                                                segment.getName(),
+                                                gateway.getAddress(),
+                                                gateway.getNode(),
+                                                gateway.getOwner()),
+                                Cell.Tone.WARNING)));
+        return table.table().wideOnly("AWAY FROM HOME").truncate("GATEWAYS");
     }
 
     /** Older nodes do not report an owner. */

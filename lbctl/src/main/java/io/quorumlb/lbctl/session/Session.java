@@ -19,18 +19,14 @@ import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.Progress;
 import io.quorumlb.lbctl.run.TimeBudget;
-import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
-import io.quorumlb.proto.v1.Site;
-import io.quorumlb.proto.v1.WriteOptions;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -108,7 +104,8 @@ public final class Session {
      * @param write builds the write from the read response
      */
     public <R extends Message> ExitCode change(
-            Function<ControlServiceBlockingStub, R> read, Function<R, Function<ControlServiceBlockingStub, ApplyResponse>> write) {
+            Function<ControlServiceBlockingStub, R> read,
+            Function<R, Function<ControlServiceBlockingStub, ApplyResponse>> write) {
         try (ClusterClient client = connect(requestBudget())) {
             ApplyResponse response = client.write(write.apply(client.read(read)));
             output().print(response, ApplyView.DONE);

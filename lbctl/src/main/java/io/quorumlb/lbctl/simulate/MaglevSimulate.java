@@ -26,7 +26,13 @@ import picocli.CommandLine.Parameters;
             "Simulate slot tables and member failures. Does not contact a cluster.",
             "",
             "Compares both algorithm versions, to help choose a version and a slot count."
-        }, footer = {"# Simulate 20 members in 4096 slots", "lbctl maglev simulate --members 20 --slots 4096", "# Simulate weighted members", "lbctl maglev simulate 10.20.0.2:8080=3 10.20.0.3:8080=1"})
+        },
+        footer = {
+            "# Simulate 20 members in 4096 slots",
+            "lbctl maglev simulate --members 20 --slots 4096",
+            "# Simulate weighted members",
+            "lbctl maglev simulate 10.20.0.2:8080=3 10.20.0.3:8080=1"
+        })
 public final class MaglevSimulate implements SessionCommand {
     private static final int PAIRS_MAX = 2000;
 

@@ -132,7 +132,15 @@ record SimulationView(Picture picture) implements View<MaglevSimulation> {
 
     private static Table failures(MaglevSimulation simulation) {
         Table rows = new Table(
-                "FAILS", ">V1 MOVED", ">V1 OF OTHERS", "USUAL", ">V2 MOVED", ">V2 OF OTHERS", "USUAL", ">V2 MAX/EXACT").wideOnly("USUAL");
+                        "FAILS",
+                        ">V1 MOVED",
+                        ">V1 OF OTHERS",
+                        "USUAL",
+                        ">V2 MOVED",
+                        ">V2 OF OTHERS",
+                        "USUAL",
+                        ">V2 MAX/EXACT")
+                .wideOnly("USUAL");
         List<SimulatedFailure> v1 = simulation.getTables(0).getFailuresList();
         List<SimulatedFailure> v2 = simulation.getTables(1).getFailuresList();
         for (int i = 0; i < Math.min(ROWS_MAX, v1.size()); i++) {
@@ -161,7 +169,8 @@ record SimulationView(Picture picture) implements View<MaglevSimulation> {
     }
 
     private static Table pairs(MaglevSimulation simulation) {
-        Table rows = new Table("VERSION", "WORST PAIR", ">MOVED", ">OF OTHERS", ">MAX/EXACT", "TRIED").truncate("WORST PAIR");
+        Table rows = new Table("VERSION", "WORST PAIR", ">MOVED", ">OF OTHERS", ">MAX/EXACT", "TRIED")
+                .truncate("WORST PAIR");
         for (SimulatedTable table : simulation.getTablesList()) {
             SimulatedFailure worst = table.getWorstPair();
             rows.row(

@@ -334,6 +334,7 @@ final class PackageTable {
         lbctl("context", "file", "run");
         lbctl("option", "file", "output", "run");
         lbctl("session", "context", "file", "option", "output", "run");
+        lbctl("object", "context", "option", "output", "run", "session");
         for (String commands : List.of(
                 "cluster",
                 "config",
@@ -345,7 +346,7 @@ final class PackageTable {
                 "segment",
                 "simulate",
                 "manifest")) {
-            lbctl(commands, "context", "file", "option", "output", "run", "session");
+            lbctl(commands, "context", "file", "object", "option", "output", "run", "session");
         }
         lbctl("node", "ca", "context", "file", "option", "output", "run", "session");
         shell("lbctl.ca", "lbctl.file", "lbctl.option", "lbctl.output", "lbctl.run", "lbctl.session", "net")
