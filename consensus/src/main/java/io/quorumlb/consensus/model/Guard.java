@@ -13,7 +13,7 @@ public enum Guard {
     FLAPPING("held-down-flapping"),
     /** A new leader has not yet received observations from a majority of the voters for long enough. */
     SETTLING("settling"),
-    /** The change would needlessly move more slots than the pool's limit allows. */
+    /** A configuration change would move more slots than the pool's limit allows. */
     DISRUPTION("disruption-held");
 
     private final String code;

@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param massFailure the percentage of the eligible weight that majority verdicts may take down within twice the
  *     detection time; beyond it, all voters with fresh observations must agree; 1..100, 100 is off
- * @param movedMax the percentage of slots that one change may move needlessly; 1..100, 100 is off
+ * @param movedMax the percentage of slots that one configuration change may move; 1..100, 100 is off
  * @param panic the percentage of the enabled weight that must be healthy; below it, all enabled members receive
  *     traffic; 0..100, 0 is off
  * @param flapping the flap damping settings

@@ -11,15 +11,15 @@ import picocli.CommandLine.Parameters;
 
 /** Sets the hash function that maps TCP connections to slots. */
 @Command(
-        description = "Set the hash that maps TCP connections to slots. All nodes switch at once. Most established"
-                + " connections move to another member and break.",
+        description = "Set the hash that maps TCP connections to slots. All nodes switch at once. This can break"
+                + " most established connections.",
         footer = "lbctl cluster slot-function dp-hash")
 public final class ClusterSlotFunction implements SessionCommand {
     @Parameters(
             paramLabel = "multipath|dp-hash",
             description =
-                    "multipath: works everywhere and uses one datapath flow per connection. dp-hash: uses at most one"
-                            + " per listener slot; rejected unless every node has verified it on its switch.")
+                    "multipath: works everywhere and uses one datapath flow per connection. dp-hash: uses one per"
+                            + " listener, slot and client TTL; rejected unless every node has verified it on its switch.")
     private String function = "";
 
     @Override

@@ -21,7 +21,8 @@ public final class GuardOptions {
             paramLabel = "PERCENT",
             converter = PercentConverter.class,
             description =
-                    "Maximum share of slots that one change may move unnecessarily. 100%% disables the guard. Default: 60%%.")
+                    "Maximum share of slots that one configuration change, such as a drain, may move."
+                            + " 100%% disables the guard. Default: 60%%.")
     private Optional<Integer> movedMax = Optional.empty();
 
     @Option(
