@@ -17,9 +17,8 @@ import picocli.CommandLine.Parameters;
 public final class ClusterSlotFunction implements SessionCommand {
     @Parameters(
             paramLabel = "multipath|dp-hash",
-            description =
-                    "multipath: works everywhere and uses one datapath flow per connection. dp-hash: uses one per"
-                            + " listener, slot and client TTL; rejected unless every node has verified it on its switch.")
+            description = "multipath: works everywhere and uses one datapath flow per connection. dp-hash: uses one per"
+                    + " listener, slot and client TTL; rejected unless every node has verified it on its switch.")
     private String function = "";
 
     @Override

@@ -20,9 +20,8 @@ public final class GuardOptions {
             names = "--max-moved",
             paramLabel = "PERCENT",
             converter = PercentConverter.class,
-            description =
-                    "Maximum share of slots that one configuration change, such as a drain, may move."
-                            + " 100%% disables the guard. Default: 60%%.")
+            description = "Maximum share of slots that one configuration change, such as a drain, may move."
+                    + " 100%% disables the guard. Default: 60%%.")
     private Optional<Integer> movedMax = Optional.empty();
 
     @Option(
