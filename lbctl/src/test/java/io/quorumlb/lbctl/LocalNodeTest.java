@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.Status;
 import io.quorumlb.client.Endpoint;
 import io.quorumlb.client.LocalNode;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -45,6 +46,29 @@ class LocalNodeTest {
                 .says("lbctl: unix:%s cannot open the socket: No such file or directory; trying the next node"
                         .formatted(socket))
                 .writesGolden("converged.txt");
+    }
+
+    @Test
+    void unusableTlsFileIsAUsageErrorOnceTheSocketHasFailed() throws IOException {
+        Path socket = directory.resolve("api.sock");
+        Path ca = directory.resolve("missing.crt");
+        String line = "--endpoints unix:%s,%s --tls-ca %s cluster status".formatted(socket, node.endpoint(), ca);
+        CommandResult.line(line).endsWith(ExitCode.USAGE).says("--tls-ca " + ca);
+        try (var _ = node.local(socket)) {
+            CommandResult.line(line).endsWith(ExitCode.SUCCESS);
+        }
+    }
+
+    @Test
+    void unusableTlsFileDoesNotHideTheUnknownOutcomeOfAWrite() throws IOException {
+        Path socket = directory.resolve("api.sock");
+        Path ca = directory.resolve("missing.crt");
+        try (var _ = node.fails("DeletePool", Status.UNKNOWN).local(socket)) {
+            CommandResult.line("--endpoints unix:%s,%s --tls-ca %s pool delete web".formatted(socket, node.endpoint(), ca))
+                    .endsWith(ExitCode.UNKNOWN)
+                    .says(ca.toString())
+                    .says("the write may still be committed");
+        }
     }
 
     @Test

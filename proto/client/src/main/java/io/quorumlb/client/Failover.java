@@ -89,12 +89,16 @@ final class Failover implements AutoCloseable {
         preferred = nodes.indexOf(node);
     }
 
-    /** Sends a read request to one node, once. Returns empty if the node fails or rejects it. */
+    /** Sends a read request to one node, once. Returns empty if it cannot be sent, or the node fails or rejects it. */
     Optional<ByteString> tryOnce(NodeClient node, Request request, Duration timeout) {
-        return node.call(request, token.map(Supplier::get), timeout, () -> timeout)
-                        instanceof CallAttempt.Responded(var response)
-                ? Optional.of(response)
-                : Optional.empty();
+        try {
+            return node.call(request, token.map(Supplier::get), timeout, () -> timeout)
+                            instanceof CallAttempt.Responded(var response)
+                    ? Optional.of(response)
+                    : Optional.empty();
+        } catch (CredentialsException _) {
+            return Optional.empty();
+        }
     }
 
     @Override
@@ -166,11 +170,20 @@ final class Failover implements AutoCloseable {
             Duration connect = shares == 1 ? share : Deadlines.min(share, CONNECT_TIMEOUT.multipliedBy(round));
             Duration response = shares == 1 ? share : Deadlines.min(share, limits.perEndpoint());
             long start = System.nanoTime();
-            CallAttempt attempt = node.call(
+            CallAttempt attempt;
+            try {
+                attempt = node.call(
                     request,
                     bearer,
                     connect,
                     () -> Deadlines.min(response, Deadlines.remaining(deadline)).plus(limits.serverWait()));
+            } catch (CredentialsException e) {
+                // This exception means that nothing was written, so it must not hide an unknown outcome.
+                if (!mayBeExecuted || request.requestId().isEmpty()) {
+                    throw e;
+                }
+                return new CallAttempt.Failed(new EndpointFailure(node.endpoint(), Kind.MISCONFIGURED, e.getMessage()));
+            }
             if (attempt instanceof CallAttempt.Failed(var failure) && failure.kind() == Kind.UNKNOWN_OUTCOME) {
                 deadline = deadline.offset(
                         Math.min(System.nanoTime() - start, limits.serverWait().toNanos()), TimeUnit.NANOSECONDS);

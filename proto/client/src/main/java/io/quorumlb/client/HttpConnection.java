@@ -70,6 +70,7 @@ final class HttpConnection implements AutoCloseable {
      * @param connect the deadline for reaching the node
      * @param connectTimeout the time that this deadline allowed, for error messages
      * @param responseTimeout the time allowed for the response, evaluated after the node is reached
+     * @throws CredentialsException if the TLS files are unusable; nothing was sent
      */
     CallAttempt exchange(
             Request request,
@@ -88,8 +89,6 @@ final class HttpConnection implements AutoCloseable {
             first = wire.readHead(connect);
         } catch (IOException e) {
             return connectFailure(e, connectTimeout);
-        } catch (CredentialsException e) {
-            return failed(Kind.MISCONFIGURED, e.getMessage());
         }
         return first.status() == CONTINUE
                 ? sendBody(request.body(), responseTimeout.get())

@@ -24,6 +24,7 @@ final class TcpTransport implements ByteTransport {
 
     @Override
     public void connect(SocketAddress address, Deadline deadline) throws IOException {
+        tls.ifPresent(TlsDialer::load);
         plain.setTcpNoDelay(true);
         plain.connect(address, Deadlines.socketTimeout(deadline));
         if (tls.isPresent()) {

@@ -109,12 +109,11 @@ final class TlsDialer {
     }
 
     /**
-     * Starts TLS on a connected socket and verifies the node's certificate and host name.
+     * Starts TLS on a connected socket and verifies the node's certificate and host name. Requires a prior {@link #load}.
      *
      * @throws TlsFailure if the handshake fails
      */
     Socket handshake(Socket plain, Endpoint endpoint, Deadline deadline) throws IOException {
-        load();
         try {
             SSLSocket secured = (SSLSocket) loaded.orElseThrow()
                     .context()
