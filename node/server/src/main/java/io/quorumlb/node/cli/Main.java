@@ -117,6 +117,19 @@ final class Main {
      * @throws IllegalArgumentException if they cannot be parsed
      */
     static NodeCommand parse(CommandLine root, List<String> arguments) {
+        Map<String, CommandLine> subcommands = root.getSubcommands();
+        // Help is printed even for an incomplete line, such as "lbnode init --nodes --help".
+        if (arguments.contains("--help") || arguments.contains("-h")) {
+            return help(arguments.stream()
+                    .filter(subcommands::containsKey)
+                    .findFirst()
+                    .map(subcommands::get)
+                    .orElse(root));
+        }
+        // Only the first argument selects a command: "lbnode --check setup" checks a file and sets up nothing.
+        if (!arguments.isEmpty() && !subcommands.containsKey(arguments.getFirst())) {
+            List.copyOf(subcommands.keySet()).forEach(root.getCommandSpec()::removeSubcommand);
+        }
         ParseResult parsed;
         try {
             parsed = root.parseArgs(arguments.toArray(String[]::new));
@@ -128,18 +141,16 @@ final class Main {
         List<CommandLine> commands = parsed.asCommandLineList();
         CommandLine last = commands.getLast();
         if (commands.stream().anyMatch(CommandLine::isUsageHelpRequested)) {
-            return print(last.getUsageMessage(CommandLine.Help.Ansi.OFF));
+            return help(last);
         }
         if (commands.stream().anyMatch(CommandLine::isVersionHelpRequested)) {
             return print("lbnode %s%n".formatted(Node.version().orElse("development")));
         }
-        // Otherwise "lbnode FILE setup" and "lbnode --check setup" would set up the network of the default file.
-        if (parsed.hasSubcommand() && !parsed.matchedArgs().isEmpty()) {
-            throw new IllegalArgumentException(
-                    "the command '%1$s' must come first; for a file of that name, write ./%1$s"
-                            .formatted(last.getCommandName()));
-        }
         return last.getCommand();
+    }
+
+    private static NodeCommand help(CommandLine command) {
+        return print(command.getUsageMessage(CommandLine.Help.Ansi.OFF));
     }
 
     private static NodeCommand print(String text) {

@@ -34,6 +34,8 @@ class CommandLineTest {
             --check node.yaml | RunCommand
             node.yaml --check | RunCommand
             ./dev | RunCommand
+            --check setup | RunCommand
+            --check restore | RunCommand
             @node.yaml | RunCommand
             dev --log --port=7500 --empty | DevCommand
             init a.yaml --cluster dev --node n1 --node n2 | InitCommand
@@ -54,8 +56,8 @@ class CommandLineTest {
             "" | expected a configuration file or a command | lbnode
             a b | unexpected argument 'b' | lbnode
             --chek a | unknown option '--chek'; did you mean '--check'? | lbnode
-            --check setup /nonexistent | the command 'setup' must come first; for a file of that name, write ./setup | lbnode
-            a.yaml reset /nonexistent | the command 'reset' must come first; for a file of that name, write ./reset | lbnode
+            --check setup /nonexistent | unexpected argument '/nonexistent' | lbnode
+            a.yaml reset /nonexistent | unexpected argument 'reset' | lbnode
             setup --check --undo /nonexistent | --check and --undo cannot be combined | lbnode setup
             setup --remove /nonexistent | unknown option '--remove' | lbnode setup
             init /nonexistent/a --node | Missing required parameter for option '--node' (ID) | lbnode init
@@ -88,6 +90,8 @@ class CommandLineTest {
     @CsvSource({
         "restore -h,Usage: lbnode restore",
         "join --help,Usage: lbnode join",
+        "init --nodes --help,Usage: lbnode init",
+        "dev --port x -h,Usage: lbnode dev",
         "-V,lbnode ",
         "setup --version,lbnode "
     })
