@@ -64,7 +64,8 @@ class LocalNodeTest {
         Path socket = directory.resolve("api.sock");
         Path ca = directory.resolve("missing.crt");
         try (var _ = node.fails("DeletePool", Status.UNKNOWN).local(socket)) {
-            CommandResult.line("--endpoints unix:%s,%s --tls-ca %s pool delete web".formatted(socket, node.endpoint(), ca))
+            CommandResult.line(
+                            "--endpoints unix:%s,%s --tls-ca %s pool delete web".formatted(socket, node.endpoint(), ca))
                     .endsWith(ExitCode.UNKNOWN)
                     .says(ca.toString())
                     .says("the write may still be committed");

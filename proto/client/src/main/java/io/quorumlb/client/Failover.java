@@ -173,10 +173,11 @@ final class Failover implements AutoCloseable {
             CallAttempt attempt;
             try {
                 attempt = node.call(
-                    request,
-                    bearer,
-                    connect,
-                    () -> Deadlines.min(response, Deadlines.remaining(deadline)).plus(limits.serverWait()));
+                        request,
+                        bearer,
+                        connect,
+                        () -> Deadlines.min(response, Deadlines.remaining(deadline))
+                                .plus(limits.serverWait()));
             } catch (CredentialsException e) {
                 // This exception means that nothing was written, so it must not hide an unknown outcome.
                 if (!mayBeExecuted || request.requestId().isEmpty()) {
