@@ -1,30 +1,36 @@
 package io.quorumlb.lbctl.listener;
 
-import io.quorumlb.lbctl.option.CommitWait;
+import io.quorumlb.lbctl.object.DeleteOptions;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.DeleteLoadBalancerRequest;
+import io.quorumlb.proto.v1.ObjectKind;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Deletes a load balancer without listeners. */
-@Command(description = "Delete a load balancer. It must have no listeners.", footer = "lbctl lb delete shop")
+/** Deletes a load balancer. */
+@Command(
+        description = "Delete a load balancer. Without --cascade it must have no listeners.",
+        footer = {"lbctl lb delete shop", "# Also delete its listeners", "lbctl lb delete shop --cascade"})
 public final class LbDelete implements SessionCommand {
     @Parameters(paramLabel = "LB", description = "Load balancer name.")
     private String name = "";
 
     @Mixin
-    private final CommitWait wait = new CommitWait();
+    private final DeleteOptions options = new DeleteOptions();
 
     @Override
     public ExitCode run(Session session) {
-        wait.check();
         var request = DeleteLoadBalancerRequest.newBuilder().setName(name).build();
-        return session.write(
-                stub -> stub.deleteLoadBalancer(request),
-                (response, page) ->
-                        page.line("load balancer %s deleted, revision %d".formatted(name, response.getRevision())));
+        return options.delete(
+                session,
+                ObjectKind.OBJECT_KIND_LOAD_BALANCER,
+                name,
+                () -> session.write(
+                        stub -> stub.deleteLoadBalancer(request),
+                        (response, page) -> page.line(
+                                "load balancer %s deleted, revision %d".formatted(name, response.getRevision()))));
     }
 }

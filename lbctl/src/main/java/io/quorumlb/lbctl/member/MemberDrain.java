@@ -8,10 +8,14 @@ import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.proto.v1.ChangeMembersRequest;
 import io.quorumlb.proto.v1.DrainAction;
 import io.quorumlb.proto.v1.DrainMemberRequest;
 import io.quorumlb.proto.v1.DrainMemberResponse;
+import io.quorumlb.proto.v1.DrainSpec;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,11 +30,15 @@ import picocli.CommandLine.Option;
             "# Wait until its connections have ended",
             "lbctl member drain web/be1 --wait gone --timeout 1h",
             "# Drain it and delete it after 10 minutes",
-            "lbctl member drain web/be1 --deadline 10m --then delete"
+            "lbctl member drain web/be1 --deadline 10m --then delete",
+            "# Drain a host in all pools, as one revision",
+            "lbctl member drain --host 10.20.0.2",
+            "# Preview draining a rack",
+            "lbctl member drain -l rack=7 --dry-run"
         })
 public final class MemberDrain implements SessionCommand {
     @Mixin
-    private final MemberWriteOptions member = new MemberWriteOptions();
+    private final MemberTargets targets = new MemberTargets();
 
     @Option(
             names = "--deadline",
@@ -51,16 +59,27 @@ public final class MemberDrain implements SessionCommand {
             throw new CommandFailure(
                     ExitCode.USAGE, "--deadline and --then must be used together: --deadline 10m --then delete");
         }
+        DrainAction action = then.isEmpty()
+                ? DrainAction.DRAIN_ACTION_UNSPECIFIED
+                : EnumNames.parse(DrainAction.values(), then, "--then");
+        Optional<MemberWriteOptions> single = targets.single();
+        if (single.isEmpty()) {
+            return targets.changeSelected(
+                    session,
+                    ChangeMembersRequest.newBuilder()
+                            .setDrain(DrainSpec.newBuilder()
+                                    .setDeadlineMillis(deadline.toMillis())
+                                    .setFinalAction(action)));
+        }
+        MemberWriteOptions member = single.get();
         if (member.untilGone()) {
             session.requireTimeForDrain();
         }
         var request = DrainMemberRequest.newBuilder()
                 .setPool(member.path().pool())
                 .setMember(member.path().member())
-                .setDeadlineMillis(deadline.toMillis());
-        if (!then.isEmpty()) {
-            request.setFinalAction(EnumNames.parse(DrainAction.values(), then, "--then"));
-        }
+                .setDeadlineMillis(deadline.toMillis())
+                .setFinalAction(action);
         String done = member.path()
                 + (then.isEmpty()
                         ? " drained"
@@ -72,7 +91,7 @@ public final class MemberDrain implements SessionCommand {
                 DrainMemberResponse::getRevision,
                 done);
         return member.untilGone() && written == ExitCode.SUCCESS
-                ? session.awaitDrained(member.path().pool(), member.path().member())
+                ? session.awaitDrained(List.of(member.path()))
                 : written;
     }
 }

@@ -7,9 +7,12 @@ import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.proto.v1.ChangeMembersRequest;
 import io.quorumlb.proto.v1.EnableMemberRequest;
 import io.quorumlb.proto.v1.EnableMemberResponse;
+import io.quorumlb.proto.v1.EnableSpec;
 import java.time.Duration;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,11 +24,13 @@ import picocli.CommandLine.Option;
             "# Enable a member",
             "lbctl member enable web/be1",
             "# Ramp up to the full weight over 5 minutes",
-            "lbctl member enable web/be1 --ramp 5m"
+            "lbctl member enable web/be1 --ramp 5m",
+            "# Enable a host in all pools",
+            "lbctl member enable --host 10.20.0.2"
         })
 public final class MemberEnable implements SessionCommand {
     @Mixin
-    private final MemberWriteOptions member = new MemberWriteOptions();
+    private final MemberTargets targets = new MemberTargets();
 
     @Option(
             names = "--ramp",
@@ -43,6 +48,16 @@ public final class MemberEnable implements SessionCommand {
 
     @Override
     public ExitCode run(Session session) {
+        Optional<MemberWriteOptions> single = targets.single();
+        if (single.isEmpty()) {
+            return targets.changeSelected(
+                    session,
+                    ChangeMembersRequest.newBuilder()
+                            .setEnable(EnableSpec.newBuilder()
+                                    .setRampMillis(ramp.toMillis())
+                                    .setRampSteps(steps)));
+        }
+        MemberWriteOptions member = single.get();
         var request = EnableMemberRequest.newBuilder()
                 .setPool(member.path().pool())
                 .setMember(member.path().member())

@@ -7,10 +7,13 @@ import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.proto.v1.ChangeMembersRequest;
 import io.quorumlb.proto.v1.HeldAs;
 import io.quorumlb.proto.v1.HoldMemberRequest;
 import io.quorumlb.proto.v1.HoldMemberResponse;
+import io.quorumlb.proto.v1.HoldSpec;
 import java.time.Duration;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,11 +23,13 @@ import picocli.CommandLine.Option;
         description = "Force a member up or down for a limited time. Health checks apply again when the hold expires.",
         footer = {
             "# Keep a member out of traffic for 30 minutes",
-            "lbctl member hold web/be1 --down --for 30m --reason 'kernel upgrade'"
+            "lbctl member hold web/be1 --down --for 30m --reason 'kernel upgrade'",
+            "# Do the same for a rack",
+            "lbctl member hold -l rack=7 --down --for 30m"
         })
 public final class MemberHoldCommand implements SessionCommand {
     @Mixin
-    private final MemberWriteOptions member = new MemberWriteOptions();
+    private final MemberTargets targets = new MemberTargets();
 
     @Option(names = "--down", description = "Send the member no traffic, as if it were drained.")
     private boolean down;
@@ -51,10 +56,22 @@ public final class MemberHoldCommand implements SessionCommand {
         if (up == down) {
             throw new CommandFailure(ExitCode.USAGE, "specify exactly one of --down and --up");
         }
+        HeldAs heldAs = up ? HeldAs.HELD_AS_UP : HeldAs.HELD_AS_DOWN;
+        Optional<MemberWriteOptions> single = targets.single();
+        if (single.isEmpty()) {
+            return targets.changeSelected(
+                    session,
+                    ChangeMembersRequest.newBuilder()
+                            .setHold(HoldSpec.newBuilder()
+                                    .setHeldAs(heldAs)
+                                    .setDurationMillis(time.toMillis())
+                                    .setReason(reason)));
+        }
+        MemberWriteOptions member = single.get();
         var request = HoldMemberRequest.newBuilder()
                 .setPool(member.path().pool())
                 .setMember(member.path().member())
-                .setHeldAs(up ? HeldAs.HELD_AS_UP : HeldAs.HELD_AS_DOWN)
+                .setHeldAs(heldAs)
                 .setDurationMillis(time.toMillis())
                 .setReason(reason)
                 .build();

@@ -23,7 +23,17 @@ final class MemberWriteOptions {
     private MemberPath path;
 
     @Mixin
-    private final InstallWaitOption wait = new InstallWaitOption();
+    private final InstallWaitOption wait;
+
+    MemberWriteOptions() {
+        this.wait = new InstallWaitOption();
+    }
+
+    /** Wraps arguments that another mixin has parsed. */
+    MemberWriteOptions(MemberPath path, InstallWaitOption wait) {
+        this.path = path;
+        this.wait = wait;
+    }
 
     /** Returns the member. */
     MemberPath path() {

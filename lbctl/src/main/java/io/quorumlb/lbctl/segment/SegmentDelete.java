@@ -1,30 +1,40 @@
 package io.quorumlb.lbctl.segment;
 
-import io.quorumlb.lbctl.option.CommitWait;
+import io.quorumlb.lbctl.object.DeleteOptions;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.DeleteSegmentRequest;
+import io.quorumlb.proto.v1.ObjectKind;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Deletes a segment. */
-@Command(description = "Delete a segment.", footer = "lbctl segment delete rack1")
+@Command(
+        description = "Delete a segment.",
+        footer = {
+            "lbctl segment delete rack1",
+            "# Preview deleting it with its members",
+            "lbctl segment delete rack1 --cascade --dry-run"
+        })
 public final class SegmentDelete implements SessionCommand {
     @Parameters(paramLabel = "SEGMENT", description = "Segment name.")
     private String name = "";
 
     @Mixin
-    private final CommitWait wait = new CommitWait();
+    private final DeleteOptions options = new DeleteOptions();
 
     @Override
     public ExitCode run(Session session) {
-        wait.check();
         var request = DeleteSegmentRequest.newBuilder().setName(name).build();
-        return session.write(
-                stub -> stub.deleteSegment(request),
-                (response, page) ->
-                        page.line("segment %s deleted, revision %d".formatted(name, response.getRevision())));
+        return options.delete(
+                session,
+                ObjectKind.OBJECT_KIND_SEGMENT,
+                name,
+                () -> session.write(
+                        stub -> stub.deleteSegment(request),
+                        (response, page) ->
+                                page.line("segment %s deleted, revision %d".formatted(name, response.getRevision()))));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.session;
 
+import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -12,14 +13,15 @@ import io.quorumlb.proto.v1.MemberCounters;
 import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.Pool;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** Waits until the switches' counters show that a member receives no more packets. */
+/** Waits until the switches' counters show that members receive no more packets. */
 final class DrainWait {
     private static final Duration QUIET = Duration.ofSeconds(30);
     private static final Duration PERIOD = Duration.ofSeconds(2);
@@ -50,9 +52,11 @@ final class DrainWait {
         }
     }
 
-    /** Returns YES once the member is idle in its pool and in all linked pools, or NO if the budget expires first. */
-    ExitCode await(String pool, String member) {
-        List<String> pools = withLinkedPools(pool);
+    /** Succeeds once the members are idle in their pools and in all linked pools; fails if the budget expires first. */
+    ExitCode await(List<MemberPath> members) {
+        Set<MemberPath> watched = withLinkedPools(members);
+        List<String> pools = watched.stream().map(MemberPath::pool).distinct().toList();
+        String subject = members.size() == 1 ? members.getFirst().toString() : "the selection";
         long last = -1;
         TimeBudget silence = new TimeBudget(QUIET);
         for (int period = 0; ; period++) {
@@ -61,54 +65,54 @@ final class DrainWait {
                     .flatMap(request -> client.poll(stub -> stub.getCounters(request)).getNodesList().stream())
                     .filter(node -> !node.getNode().isEmpty())
                     .toList();
-            List<Count> sent = forwardedCounts(nodes, member);
+            List<Count> sent = forwardedCounts(nodes, watched);
             long packets = sent.stream().mapToLong(Count::getPackets).sum();
             if (packets != last) {
                 silence = new TimeBudget(QUIET);
                 last = packets;
             } else if (!silence.remaining().isPositive()) {
-                console.printMessage("%s/%s has received no packets for %d s%s"
-                        .formatted(pool, member, QUIET.toSeconds(), unreachableNote(nodes)));
+                console.printMessage("%s has received no packets for %d s%s"
+                        .formatted(subject, QUIET.toSeconds(), unreachableNote(nodes)));
                 return ExitCode.SUCCESS;
             }
             if (budget.remaining().compareTo(PERIOD) < 0) {
                 console.printMessage(
-                        "%s/%s received packets in the last %d s and remains drained; raise --timeout, or see 'lbctl member stats %s'"
-                                .formatted(pool, member, QUIET.toSeconds(), pool));
+                        "%s received packets in the last %d s and remains drained; raise --timeout, or see 'lbctl member stats %s'"
+                                .formatted(subject, QUIET.toSeconds(), pools.getFirst()));
                 return ExitCode.FAILURE;
             }
             if (period % PERIODS_PER_REPORT == 1) {
-                console.printMessage("%s/%s has %s, %s"
+                console.printMessage("%s has %s, %s"
                         .formatted(
-                                pool,
-                                member,
-                                describeConnections(nodes, member),
+                                subject,
+                                describeConnections(nodes, watched),
                                 describeTraffic(sent, QUIET.minus(silence.remaining()))));
             }
             LockSupport.parkNanos(PERIOD.toNanos());
         }
     }
 
-    private List<String> withLinkedPools(String pool) {
+    private Set<MemberPath> withLinkedPools(List<MemberPath> members) {
         var all = PagedList.of(
                         (stub, token) -> stub.listPools(ListPoolsRequest.newBuilder()
                                 .setPageToken(token)
                                 .build()),
                         ListPoolsResponse::getNextPageToken)
                 .all(client::poll);
-        return Stream.concat(
-                        Stream.of(pool),
-                        all.getPoolsList().stream()
-                                .filter(other -> other.getFollow().equals(pool))
-                                .map(Pool::getName))
-                .toList();
+        Set<MemberPath> watched = new LinkedHashSet<>(members);
+        for (Pool linked : all.getPoolsList()) {
+            members.stream()
+                    .filter(member -> member.pool().equals(linked.getFollow()))
+                    .forEach(member -> watched.add(new MemberPath(linked.getName(), member.member())));
+        }
+        return watched;
     }
 
     /** Describes the open connections on which the switches have seen packets since the drain. */
-    private static String describeConnections(List<NodeCounters> nodes, String member) {
+    private static String describeConnections(List<NodeCounters> nodes, Set<MemberPath> watched) {
         SortedMap<String, Long> byNode = new TreeMap<>();
         nodes.forEach(node -> node.getLeavingList().stream()
-                .filter(of -> of.getMember().equals(member) && of.getConnections() > 0)
+                .filter(of -> watched.contains(new MemberPath(of.getPool(), of.getMember())) && of.getConnections() > 0)
                 .forEach(of -> byNode.merge(node.getNode(), of.getConnections(), Long::sum)));
         long connections = byNode.values().stream().mapToLong(Long::longValue).sum();
         return connections == 0
@@ -127,10 +131,10 @@ final class DrainWait {
                                 .sum());
     }
 
-    private static List<Count> forwardedCounts(List<NodeCounters> nodes, String member) {
+    private static List<Count> forwardedCounts(List<NodeCounters> nodes, Set<MemberPath> watched) {
         return nodes.stream()
                 .flatMap(node -> node.getMembersList().stream())
-                .filter(of -> of.getMember().equals(member))
+                .filter(of -> watched.contains(new MemberPath(of.getPool(), of.getMember())))
                 .map(MemberCounters::getForwarded)
                 .toList();
     }

@@ -325,11 +325,11 @@ public final class Session {
         DrainWait.requireTimeout(options.timeout());
     }
 
-    /** Waits until no node has forwarded a packet to the member for the quiet period, and reports the result. */
-    public ExitCode awaitDrained(String pool, String member) {
+    /** Waits until no node has forwarded a packet to the members for the quiet period, and reports the result. */
+    public ExitCode awaitDrained(List<MemberPath> members) {
         TimeBudget budget = waitBudget();
         try (ClusterClient client = connect(budget)) {
-            return new DrainWait(client, budget, console).await(pool, member);
+            return new DrainWait(client, budget, console).await(members);
         }
     }
 
