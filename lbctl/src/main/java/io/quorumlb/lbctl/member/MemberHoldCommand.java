@@ -31,7 +31,7 @@ public final class MemberHoldCommand implements SessionCommand {
     @Mixin
     private final MemberTargets targets = new MemberTargets();
 
-    @Option(names = "--down", description = "Send the member no traffic, as if it were drained.")
+    @Option(names = "--down", description = "Send the member no traffic. Unlike a drain, this resets its connections.")
     private boolean down;
 
     @Option(names = "--up", description = "Send the member traffic even if its health checks fail.")
