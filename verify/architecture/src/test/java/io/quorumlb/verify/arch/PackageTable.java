@@ -173,7 +173,7 @@ final class PackageTable {
         shell("ovs.openflow", "ovs.flow", "net").with(NETTY, SLF4J);
         shell("ovs.ovsdb", "ovs.flow", "net").with(NETTY, JACKSON);
         shell("ovs.unixctl").with(NETTY, JACKSON, SLF4J);
-        shell("linux", "maglev", "net");
+        shell("linux", "net");
         shell("ovs.neighbour", "linux", "ovs.flow", "ovs.packet", "maglev", "net");
         shell(
                         "ovs.install",
