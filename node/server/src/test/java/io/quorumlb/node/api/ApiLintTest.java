@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code verify/tools/lint-api} says of the API, and of changes to a copy of it. */
+/** Runs {@code verify/tools/lint-api} on the .proto files and on modified copies of them. */
 @Tag("slow")
 class ApiLintTest {
     private static final Path ROOT = Repository.ROOT;

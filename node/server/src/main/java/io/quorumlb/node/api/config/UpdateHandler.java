@@ -64,15 +64,15 @@ final class UpdateHandler {
         var values = request.getMember();
         var mask = new UpdateMask(request.getUpdateMask(), values, MemberFields.ALL);
         if (mask.touches("weight") && !values.hasWeight()) {
-            throw ApiErrors.invalid("member.weight", "member.weight is in update_mask but not set: 0..1000 expected");
+            throw ApiErrors.invalid(
+                    "member.weight", "member.weight is in update_mask but not set: give a weight in 0..1000");
         }
         if (mask.touches("admin")
                 && values.getAdmin() != AdminState.ADMIN_STATE_ENABLED
                 && values.getAdmin() != AdminState.ADMIN_STATE_DRAINED) {
             throw ApiErrors.invalid(
                     "member.admin",
-                    "member.admin is %s: ADMIN_STATE_ENABLED or ADMIN_STATE_DRAINED expected"
-                            .formatted(values.getAdmin()));
+                    "member.admin is %s: use ADMIN_STATE_ENABLED or ADMIN_STATE_DRAINED".formatted(values.getAdmin()));
         }
         NodeState state = context.state();
         Model model = state.cluster().model();
