@@ -1,4 +1,4 @@
-"""Benchmarks of the data plane: each forwarder in turn between the same client and members, on the same cores. See verify/benchmarks/bench-dataplane."""
+"""The data plane benchmarks: each forwarder in turn between the same client and members, on the same cores. See bench-dataplane."""
 
 import argparse
 import os
