@@ -65,7 +65,11 @@ final class Lbctl {
             Completer.run(args[1], args[2], console);
             return (console.flush() ? ExitCode.SUCCESS : ExitCode.UNKNOWN).status();
         }
-        int status = runOnce(CommandTree.rewriteHelpCommand(args), console);
+        if (args.length == 0) {
+console.err().print(HelpText.of(fullCommandLine().getCommandSpec()));
+return ExitCode.USAGE.status();
+}
+int status = runOnce(CommandTree.rewriteHelpCommand(args), console);
         if (console.flush()) {
             return status;
         }

@@ -1,75 +1,92 @@
 package io.quorumlb.lbctl;
 
 import io.quorumlb.lbctl.output.EnumNames;
-import io.quorumlb.text.Suggestions;
-import java.util.List;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
+import io.quorumlb.text.Suggestions;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Builds one-line messages for invalid command lines. */
 final class UsageErrors {
     private UsageErrors() {}
 
-    /** Returns a message with the option or parameter, its value and the allowed values. */
+    /** Returns a message with the option or argument, its value and the allowed values. */
     static String message(ParameterException failure) {
+        CommandLine command = failure.getCommandLine();
         if (failure instanceof UnmatchedArgumentException unmatched) {
-            String token = unmatched.getUnmatched().getFirst();
-            boolean tooMany = !token.startsWith("-")
-                    && failure.getCommandLine().getSubcommands().isEmpty();
-            return "%s '%s'%s"
-                    .formatted(
-                            tooMany
-                                    ? "unexpected argument"
-                                    : token.startsWith("-") ? "unknown option" : "unknown command",
-                            token,
-                            suggestion(token, unmatched));
+            return unknown(unmatched.getUnmatched().getFirst(), command);
+        }
+        if (failure instanceof MissingParameterException missing) {
+            return "missing " + missing.getMissing().stream().map(UsageErrors::syntax).collect(Collectors.joining(" and "));
         }
         ArgSpec argument = failure.getArgSpec();
         if (argument != null && failure.getCause() instanceof TypeConversionException cause) {
-            return "%s: %s".formatted(name(argument), allowed(argument, failure.getValue(), cause));
+            String problem = invalid(argument, failure.getValue(), cause);
+            return problem.contains(name(argument)) ? problem : "%s: %s".formatted(name(argument), problem);
         }
-        CommandLine command = failure.getCommandLine();
         String message = String.valueOf(failure.getMessage());
-        return argument != null || command.getSubcommands().isEmpty()
-                ? message
-                : "%s; expected one of: %s"
-                        .formatted(
-                                message,
-                                String.join(", ", command.getSubcommands().keySet()));
+        return argument != null || command.getSubcommands().isEmpty() ? message : message + choices(command);
     }
 
-    private static String suggestion(String token, UnmatchedArgumentException unmatched) {
-        Set<String> commands = unmatched.getCommandLine().getSubcommands().keySet();
-        if (token.startsWith("-") || commands.isEmpty()) {
-            List<String> suggestions = unmatched.getSuggestions();
-            return suggestions.isEmpty() ? "" : "; did you mean: " + String.join(", ", suggestions);
+    private static String unknown(String token, CommandLine command) {
+        Set<String> options = command.getCommandSpec().optionsMap().keySet();
+        if (token.startsWith("-")) {
+            String name = token.split("=", 2)[0];
+            return "unknown option '%s'%s".formatted(name, Suggestions.closest(name, options).map(UsageErrors::didYouMean).orElse(""));
         }
-        return Suggestions.closest(token, commands)
-                .map("; did you mean '%s'?"::formatted)
-                .orElseGet(() -> "; expected one of: " + String.join(", ", commands));
+        if (command.getSubcommands().isEmpty()) {
+            return "unexpected argument '%s'".formatted(token);
+        }
+        String hint = options.contains("--" + token)
+                ? didYouMean("--" + token)
+                : misplacedVerb(token, command)
+                        .or(() -> Suggestions.closest(token, command.getSubcommands().keySet()).map(UsageErrors::didYouMean))
+                        .orElseGet(() -> choices(command));
+        return "unknown command '%s'%s".formatted(token, hint);
+    }
+
+    /** Recognises kubectl's order, in which the verb comes before the object. */
+    private static Optional<String> misplacedVerb(String token, CommandLine command) {
+        String verb = token.equals("get") ? "list" : token.equals("describe") ? "show" : token;
+        return command.getSubcommands().entrySet().stream()
+                .filter(group -> group.getValue().getSubcommands().containsKey(verb))
+                .map(Map.Entry::getKey)
+                .min(Comparator.comparing(group -> !group.equals("pool")))
+                .map(group -> "; the object comes first, as in 'lbctl %s %s'".formatted(group, verb));
+    }
+
+    private static String didYouMean(String name) {
+        return "; did you mean '%s'?".formatted(name);
+    }
+
+    private static String choices(CommandLine command) {
+        return "; expected one of: " + String.join(", ", command.getSubcommands().keySet());
     }
 
     private static String name(ArgSpec argument) {
         return argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
     }
 
-    private static String allowed(ArgSpec argument, String value, TypeConversionException cause) {
+    private static String syntax(ArgSpec argument) {
+        return argument.isOption() ? name(argument) + " " + argument.paramLabel() : "argument " + argument.paramLabel();
+    }
+
+    private static String invalid(ArgSpec argument, String value, TypeConversionException cause) {
         Iterable<String> candidates = argument.completionCandidates();
-        return candidates == null
-                ? String.valueOf(cause.getMessage())
-                : "'%s' is not one of [%s]"
-                        .formatted(
-                                value,
-                                String.join(
-                                        ", ",
-                                        StreamSupport.stream(candidates.spliterator(), false)
-                                                .map(EnumNames::lower)
-                                                .toList()));
+        if (candidates != null) {
+            return "'%s' is not one of %s".formatted(value, StreamSupport.stream(candidates.spliterator(), false).map(EnumNames::lower).toList());
+        }
+        // picocli's own converter names the Java type.
+        return String.valueOf(cause.getMessage()).replace("is not a long", "is not an integer");
     }
 }

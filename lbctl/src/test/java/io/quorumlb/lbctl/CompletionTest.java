@@ -157,7 +157,7 @@ class CompletionTest {
         Files.createFile(home.resolve("site.yaml"));
         String options = "--timeout 120s --endpoints " + node.endpoint();
 
-        List<String> ran = type("bash", """
+        List<String> ran = type("""
                 source ./completion
                 lbctl %s member drain w\tbe2 --wait=ins\t
                 lbctl apply --reason '$(touch evaluated)' -f si\t
@@ -176,10 +176,8 @@ class CompletionTest {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/zsh")), "zsh is not installed");
         String options = "--timeout 120s --endpoints " + node.endpoint();
 
-        // The line editor of zsh needs a terminal.
-        List<String> ran = type(
-                "zsh",
-                """
+        // The bash script loads the zsh script. The line editor of zsh needs a terminal.
+        List<String> ran = type("""
                 autoload -U compinit && compinit -u -D && source ./completion
                 lbctl %s member drain w\tbe2 --wait=ins\t
                 exit
@@ -193,16 +191,18 @@ class CompletionTest {
     }
 
     /** Types keys into an interactive shell and returns the completed lbctl command lines, which are recorded instead of run. */
-    private List<String> type(String shell, String keys, String... command) throws IOException, InterruptedException {
+    private List<String> type(String keys, String... command) throws IOException, InterruptedException {
         Files.writeString(
                 home.resolve("completion"),
-                CommandResult.line("completion " + shell)
+                CommandResult.line("completion bash")
                         .endsWith(ExitCode.SUCCESS)
                         .out());
         Path launcher = Files.writeString(
                 home.resolve("lbctl"), """
                 #!/bin/sh
-                [ "$1" != __complete ] || exec "%s/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC %s "$@"
+                case $1 in
+                    __complete | completion) exec "%s/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC %s "$@" ;;
+                esac
                 echo "$*" >> ran
                 """.formatted(System.getProperty("java.home"), Lbctl.class.getName()));
         Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));

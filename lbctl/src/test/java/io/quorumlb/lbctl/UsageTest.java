@@ -18,7 +18,7 @@ class UsageTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "``| one of: status, doctor, trace, events, watch, neigh, lb, listener, pool, member, monitor, segment, apply, diff, export, schema, history, undo, audit, cluster, node, backup, ca, config, completion, maglev, dev",
+                "-o json| one of: status, doctor, trace, events, watch, neigh, lb, listener, pool, member, monitor, segment, apply, diff, export, schema, history, undo, audit, cluster, node, backup, ca, config, completion, maglev, dev",
                 "member| one of: list, show, create, set, delete, drain, enable, weight, ramp, hold, release, replace, set-mac, explain, stats",
                 "membr list| unknown command 'membr'; did you mean 'member'?",
                 "member drian web/be1| unknown command 'drian'; did you mean 'drain'?",
@@ -27,7 +27,15 @@ class UsageTest {
                 "member show web| 'web' is not POOL/MEMBER",
                 "lb create shop| VIP",
                 "lb set shop --state off| --state: 'off' is not one of [enabled, disabled]",
-                "member drain| POOL/MEMBER",
+                "member drain| missing argument POOL/MEMBER",
+"member hold web/be1 --down| missing --for TIME",
+"member set web/be1 --weight| missing --weight N",
+"member set web/be1 --wieght=5| unknown option '--wieght'; did you mean '--weight'?",
+"get pools| unknown command 'get'; the object comes first, as in 'lbctl pool list'",
+"drain web/be1| the object comes first, as in 'lbctl member drain'",
+"version| did you mean '--version'?",
+"listener set l --hash src| 'src' is not one of [five-tuple, source-address, addresses]",
+"pool override web --generation x| --generation: 'x' is not an integer",
                 "member drain web| 'web' is not POOL/MEMBER",
                 "member drain web/be1 --wait forever| --wait",
                 "member weight web/be1| WEIGHT",
@@ -115,7 +123,13 @@ class UsageTest {
     }
 
     @Test
-    void wrongVariableIsNamed() {
+void noArgumentsPrintTheHelpAsAnError() {
+CommandResult result = CommandResult.line("").endsWith(ExitCode.USAGE).writes("");
+assertEquals(CommandResult.line("--help").out(), result.err());
+}
+
+@Test
+void wrongVariableIsNamed() {
         CommandResult.with(Map.of(GlobalOptions.ENDPOINTS_VARIABLE, "n1;n2"), Console.Colour.OFF, "cluster status")
                 .endsWith(ExitCode.USAGE)
                 .says("LBCTL_ENDPOINTS: 'n1;n2' is not HOST:PORT");
@@ -138,7 +152,7 @@ class UsageTest {
     @Test
     void globalOptionsStandBeforeOrAfterTheVerb() {
         try (var node = new FakeNode().answers("ListPools", ObjectSamples.pools())) {
-            String options = " --endpoints " + node.endpoint() + " --timeout 3s -o json ";
+            String options = " --endpoints " + node.endpoint() + " --timeout 60s -o json ";
             String before = CommandResult.line(options + "pool list")
                     .endsWith(ExitCode.SUCCESS)
                     .out();

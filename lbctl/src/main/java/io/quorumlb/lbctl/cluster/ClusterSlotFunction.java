@@ -24,7 +24,7 @@ public final class ClusterSlotFunction implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
         var request = SetSlotFunctionRequest.newBuilder()
-                .setSlotFunction(EnumNames.parse(SlotFunction.values(), function.replace('-', '_'), "FUNCTION"))
+                .setSlotFunction(EnumNames.parse(SlotFunction.values(), function, "FUNCTION"))
                 .build();
         return session.write(
                 stub -> stub.setSlotFunction(request),

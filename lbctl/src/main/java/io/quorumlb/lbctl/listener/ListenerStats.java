@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /** Shows the traffic counters of listeners and VIPs. */
 @Command(
         description = {
-            "Show traffic counters per listener. Counts packets and bytes in both directions, in total and per node.",
+            "Show traffic counters per listener. Counts packets in both directions, in total and per node; -o wide adds bytes.",
             "Each packet passes one node, so the total is the cluster's traffic. Counters are up to three seconds old."
         },
         footer = {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** Shows the traffic counters of members. */
 @Command(
         description =
-                "Show traffic counters per member. Counts packets and bytes in both directions for each listener, in total and per node.",
+                "Show traffic counters per member. Counts packets in both directions for each listener, in total and per node; -o wide adds bytes.",
         footer = {
             "# Show packets and rates",
             "lbctl member stats web",

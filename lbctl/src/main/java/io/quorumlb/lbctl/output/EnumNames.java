@@ -48,7 +48,7 @@ public final class EnumNames {
      * Parses a short name.
      *
      * @param values all constants of the type, including the unspecified and unrecognized ones
-     * @param text the name, case-insensitive
+     * @param text the name, in any case and with hyphens or underscores
      * @param option the option name, for the error message
      * @throws CommandFailure if no value has that name
      */
@@ -57,7 +57,7 @@ public final class EnumNames {
                 .filter(value -> !value.name().equals(UNRECOGNIZED) && value.getNumber() != 0)
                 .toList();
         for (E value : known) {
-            if (nameOf(value).equals(EnumNames.lower(text))) {
+            if (nameOf(value).equals(lower(text).replace('_', '-'))) {
                 return value;
             }
         }
@@ -71,7 +71,7 @@ public final class EnumNames {
     }
 
     private static <E extends Enum<E> & ProtocolMessageEnum> String nameOf(E value) {
-        return lower(value.getDeclaringClass(), value.getNumber());
+        return lower(value.getDeclaringClass(), value.getNumber()).replace('_', '-');
     }
 
     private static String prefix(String type) {

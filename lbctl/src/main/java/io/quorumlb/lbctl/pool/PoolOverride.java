@@ -56,8 +56,7 @@ public final class PoolOverride implements SessionCommand {
     private static Guard parseGuard(String text) {
         String plain = EnumNames.lower(text)
                 .replaceFirst("^held-down-", "")
-                .replaceFirst("-held$", "")
-                .replace('-', '_');
+                .replaceFirst("-held$", "");
         return EnumNames.parse(Guard.values(), plain, "--guard");
     }
 
