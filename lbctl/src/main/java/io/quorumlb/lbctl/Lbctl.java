@@ -66,10 +66,10 @@ final class Lbctl {
             return (console.flush() ? ExitCode.SUCCESS : ExitCode.UNKNOWN).status();
         }
         if (args.length == 0) {
-console.err().print(HelpText.of(fullCommandLine().getCommandSpec()));
-return ExitCode.USAGE.status();
-}
-int status = runOnce(CommandTree.rewriteHelpCommand(args), console);
+            console.err().print(HelpText.of(fullCommandLine().getCommandSpec()));
+            return ExitCode.USAGE.status();
+        }
+        int status = runOnce(CommandTree.rewriteHelpCommand(args), console);
         if (console.flush()) {
             return status;
         }

@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl;
 
 import io.quorumlb.lbctl.output.EnumNames;
+import io.quorumlb.text.Suggestions;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -8,12 +9,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import picocli.CommandLine;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
-import io.quorumlb.text.Suggestions;
-import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Builds one-line messages for invalid command lines. */
@@ -27,7 +27,8 @@ final class UsageErrors {
             return unknown(unmatched.getUnmatched().getFirst(), command);
         }
         if (failure instanceof MissingParameterException missing) {
-            return "missing " + missing.getMissing().stream().map(UsageErrors::syntax).collect(Collectors.joining(" and "));
+            return "missing "
+                    + missing.getMissing().stream().map(UsageErrors::syntax).collect(Collectors.joining(" and "));
         }
         ArgSpec argument = failure.getArgSpec();
         if (argument != null && failure.getCause() instanceof TypeConversionException cause) {
@@ -42,7 +43,12 @@ final class UsageErrors {
         Set<String> options = command.getCommandSpec().optionsMap().keySet();
         if (token.startsWith("-")) {
             String name = token.split("=", 2)[0];
-            return "unknown option '%s'%s".formatted(name, Suggestions.closest(name, options).map(UsageErrors::didYouMean).orElse(""));
+            return "unknown option '%s'%s"
+                    .formatted(
+                            name,
+                            Suggestions.closest(name, options)
+                                    .map(UsageErrors::didYouMean)
+                                    .orElse(""));
         }
         if (command.getSubcommands().isEmpty()) {
             return "unexpected argument '%s'".formatted(token);
@@ -50,7 +56,9 @@ final class UsageErrors {
         String hint = options.contains("--" + token)
                 ? didYouMean("--" + token)
                 : misplacedVerb(token, command)
-                        .or(() -> Suggestions.closest(token, command.getSubcommands().keySet()).map(UsageErrors::didYouMean))
+                        .or(() -> Suggestions.closest(
+                                        token, command.getSubcommands().keySet())
+                                .map(UsageErrors::didYouMean))
                         .orElseGet(() -> choices(command));
         return "unknown command '%s'%s".formatted(token, hint);
     }
@@ -70,7 +78,8 @@ final class UsageErrors {
     }
 
     private static String choices(CommandLine command) {
-        return "; expected one of: " + String.join(", ", command.getSubcommands().keySet());
+        return "; expected one of: "
+                + String.join(", ", command.getSubcommands().keySet());
     }
 
     private static String name(ArgSpec argument) {
@@ -84,7 +93,12 @@ final class UsageErrors {
     private static String invalid(ArgSpec argument, String value, TypeConversionException cause) {
         Iterable<String> candidates = argument.completionCandidates();
         if (candidates != null) {
-            return "'%s' is not one of %s".formatted(value, StreamSupport.stream(candidates.spliterator(), false).map(EnumNames::lower).toList());
+            return "'%s' is not one of %s"
+                    .formatted(
+                            value,
+                            StreamSupport.stream(candidates.spliterator(), false)
+                                    .map(EnumNames::lower)
+                                    .toList());
         }
         // picocli's own converter names the Java type.
         return String.valueOf(cause.getMessage()).replace("is not a long", "is not an integer");

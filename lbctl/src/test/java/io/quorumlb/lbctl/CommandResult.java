@@ -66,7 +66,7 @@ record CommandResult(int status, String out, String err) {
         return this;
     }
 
-    /** Compares standard output with a golden file; what was written lies in target/golden for review. */
+    /** Compares standard output with a golden file; the actual output is saved in target/golden for review. */
     CommandResult writesGolden(String name) {
         try (var golden = CommandResult.class.getResourceAsStream("/golden/" + name)) {
             Path written = Path.of("target", "golden", name);

@@ -177,7 +177,8 @@ class CompletionTest {
         String options = "--timeout 120s --endpoints " + node.endpoint();
 
         // The bash script loads the zsh script. The line editor of zsh needs a terminal.
-        List<String> ran = type("""
+        List<String> ran = type(
+                """
                 autoload -U compinit && compinit -u -D && source ./completion
                 lbctl %s member drain w\tbe2 --wait=ins\t
                 exit
@@ -194,9 +195,7 @@ class CompletionTest {
     private List<String> type(String keys, String... command) throws IOException, InterruptedException {
         Files.writeString(
                 home.resolve("completion"),
-                CommandResult.line("completion bash")
-                        .endsWith(ExitCode.SUCCESS)
-                        .out());
+                CommandResult.line("completion bash").endsWith(ExitCode.SUCCESS).out());
         Path launcher = Files.writeString(
                 home.resolve("lbctl"), """
                 #!/bin/sh

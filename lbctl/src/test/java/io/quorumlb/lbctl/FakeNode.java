@@ -72,7 +72,7 @@ final class FakeNode implements AutoCloseable {
         this(Optional.empty());
     }
 
-    /** Makes a node that speaks TLS. */
+    /** Creates a node that uses TLS. */
     FakeNode(SSLContext tls) {
         this(Optional.of(tls));
     }
@@ -83,7 +83,7 @@ final class FakeNode implements AutoCloseable {
         try {
             var addresses = new TreeSet<>(List.of(Ipv4Address.parse("127.0.0.1")));
             gateway = new JsonGateway(
-                    ServerInterceptors.intercept(service.build(), new Ear()),
+                    ServerInterceptors.intercept(service.build(), new CallerRecorder()),
                     new HostNames(new TreeSet<>(List.of(SeveralAddresses.NAME)), HostNames.UnknownNames.REJECTED));
             server = HttpEndpoint.start(addresses, 0, gateway, tls, HttpLimits.DEFAULT);
         } catch (IOException e) {
@@ -91,8 +91,8 @@ final class FakeNode implements AutoCloseable {
         }
     }
 
-    /** Hears who asks. */
-    private final class Ear implements ServerInterceptor {
+    /** Records the credentials of each caller. */
+    private final class CallerRecorder implements ServerInterceptor {
         @Override
         public <Q, R> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
@@ -102,7 +102,7 @@ final class FakeNode implements AutoCloseable {
                 try {
                     callers.add(session.getPeerPrincipal().getName());
                 } catch (SSLPeerUnverifiedException _) {
-                    // It has not said by a certificate who it is.
+                    // The caller presented no certificate.
                 }
             }
             return next.startCall(call, headers);
@@ -143,7 +143,7 @@ final class FakeNode implements AutoCloseable {
         }
     }
 
-    /** What a write asks for and which write it is are looked at apart. */
+    /** Records the request ID separately, so that tests can compare requests. */
     private void note(Message request) {
         FieldDescriptor field = request.getDescriptorForType().findFieldByName("options");
         if (field == null) {
@@ -208,7 +208,7 @@ final class FakeNode implements AutoCloseable {
         return new ArrayList<>(requestIds);
     }
 
-    /** Returns what callers have shown: authorization headers, and subjects of certificates. */
+    /** Returns the callers' authorization headers and certificate subjects. */
     List<String> callers() {
         return new ArrayList<>(callers);
     }

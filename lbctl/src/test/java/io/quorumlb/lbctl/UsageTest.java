@@ -27,15 +27,15 @@ class UsageTest {
                 "member show web| 'web' is not POOL/MEMBER",
                 "lb create shop| VIP",
                 "lb set shop --state off| --state: 'off' is not one of [enabled, disabled]",
-                "member drain| missing argument POOL/MEMBER",
-"member hold web/be1 --down| missing --for TIME",
-"member set web/be1 --weight| missing --weight N",
-"member set web/be1 --wieght=5| unknown option '--wieght'; did you mean '--weight'?",
-"get pools| unknown command 'get'; the object comes first, as in 'lbctl pool list'",
-"drain web/be1| the object comes first, as in 'lbctl member drain'",
-"version| did you mean '--version'?",
-"listener set l --hash src| 'src' is not one of [five-tuple, source-address, addresses]",
-"pool override web --generation x| --generation: 'x' is not an integer",
+                "member show| missing argument POOL/MEMBER",
+                "member hold web/be1 --down| missing --for TIME",
+                "member set web/be1 --weight| missing --weight N",
+                "member set web/be1 --wieght=5| unknown option '--wieght'; did you mean '--weight'?",
+                "get pools| unknown command 'get'; the object comes first, as in 'lbctl pool list'",
+                "drain web/be1| the object comes first, as in 'lbctl member drain'",
+                "version| did you mean '--version'?",
+                "listener set l --hash src| 'src' is not one of [five-tuple, source-address, addresses]",
+                "pool override web --generation x| --generation: 'x' is not an integer",
                 "member drain web| 'web' is not POOL/MEMBER",
                 "member drain web/be1 --wait forever| --wait",
                 "member weight web/be1| WEIGHT",
@@ -123,13 +123,13 @@ class UsageTest {
     }
 
     @Test
-void noArgumentsPrintTheHelpAsAnError() {
-CommandResult result = CommandResult.line("").endsWith(ExitCode.USAGE).writes("");
-assertEquals(CommandResult.line("--help").out(), result.err());
-}
+    void noArgumentsPrintTheHelpAsAnError() {
+        CommandResult result = CommandResult.line("").endsWith(ExitCode.USAGE).writes("");
+        assertEquals(CommandResult.line("--help").out(), result.err());
+    }
 
-@Test
-void wrongVariableIsNamed() {
+    @Test
+    void wrongVariableIsNamed() {
         CommandResult.with(Map.of(GlobalOptions.ENDPOINTS_VARIABLE, "n1;n2"), Console.Colour.OFF, "cluster status")
                 .endsWith(ExitCode.USAGE)
                 .says("LBCTL_ENDPOINTS: 'n1;n2' is not HOST:PORT");

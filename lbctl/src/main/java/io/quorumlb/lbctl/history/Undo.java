@@ -11,7 +11,6 @@ import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
-import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ChangeVerb;
 import io.quorumlb.proto.v1.ListRevisionsRequest;
 import io.quorumlb.proto.v1.ObjectKind;
@@ -137,24 +136,15 @@ public final class Undo implements SessionCommand {
         response.getObstaclesList()
                 .forEach(obstacle -> page.line(new Cell("rejected: " + obstacle.getReason(), Cell.Tone.BAD)));
         if (response.getObstaclesCount() == 0) {
-            ApplyView.PLANNED.show(asApplied(response), page);
+            ApplyView.PLANNED.show(ApplyView.convert(response), page);
         }
     }
 
     private void showResult(UndoResponse response, Page page) {
-        ApplyView.DONE.show(asApplied(response), page);
+        ApplyView.DONE.show(ApplyView.convert(response), page);
         if (response.getChangesCount() > 0) {
             page.line("Reverted revision %d. To redo: lbctl undo %d"
                     .formatted(revision.orElse(0L), response.getRevision()));
         }
-    }
-
-    /** Converts the response, so that undo and apply share one view. */
-    private static ApplyResponse asApplied(UndoResponse response) {
-        return ApplyResponse.newBuilder()
-                .setRevision(response.getRevision())
-                .addAllChanges(response.getChangesList())
-                .addAllPools(response.getPoolsList())
-                .build();
     }
 }

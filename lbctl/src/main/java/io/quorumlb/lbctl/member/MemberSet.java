@@ -12,7 +12,6 @@ import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.UpdateMemberRequest;
-import io.quorumlb.proto.v1.UpdateMemberResponse;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,18 +61,13 @@ public final class MemberSet implements SessionCommand {
     }
 
     private static ApplyResponse write(ControlServiceBlockingStub stub, ObjectUpdate<Member> update) {
-        return update.send(stub, (mask, options) -> {
-            UpdateMemberResponse response = stub.updateMember(UpdateMemberRequest.newBuilder()
-                    .setMember(update.after())
-                    .setUpdateMask(mask)
-                    .setOptions(options)
-                    .build());
-            return ApplyResponse.newBuilder()
-                    .setRevision(response.getRevision())
-                    .addAllChanges(response.getChangesList())
-                    .addAllWarnings(response.getWarningsList())
-                    .build();
-        });
+        return update.send(
+                stub,
+                (mask, options) -> stub.updateMember(UpdateMemberRequest.newBuilder()
+                        .setMember(update.after())
+                        .setUpdateMask(mask)
+                        .setOptions(options)
+                        .build()));
     }
 
     private Member update(Member before) {

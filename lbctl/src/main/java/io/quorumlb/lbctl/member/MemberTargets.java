@@ -4,11 +4,9 @@ import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.ApplyView;
-import io.quorumlb.lbctl.output.View;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ChangeMembersRequest;
 import io.quorumlb.proto.v1.ChangeMembersResponse;
 import io.quorumlb.proto.v1.MemberSelector;
@@ -91,7 +89,7 @@ final class MemberTargets {
                 .build();
         WaitLevel level = request.hasDrain() && wait.untilGone() ? WaitLevel.GONE : wait.level(WaitLevel.INSTALLED);
         if (dryRun) {
-            session.show(stub -> stub.changeMembers(request), view(ApplyView.PLANNED));
+            session.show(stub -> stub.changeMembers(request), ApplyView.PLANNED.converting());
             return ExitCode.SUCCESS;
         }
         if (level == WaitLevel.NONE || level == WaitLevel.COMMITTED) {
@@ -99,7 +97,7 @@ final class MemberTargets {
                     stub -> stub.changeMembers(request),
                     MemberTargets::pools,
                     ChangeMembersResponse::getRevision,
-                    view(ApplyView.DONE));
+                    ApplyView.DONE.converting());
             return ExitCode.SUCCESS;
         }
         if (level == WaitLevel.GONE) {
@@ -115,7 +113,7 @@ final class MemberTargets {
                 MemberTargets::pools,
                 _ -> level == WaitLevel.SERVING ? selected : List.of(),
                 ChangeMembersResponse::getRevision,
-                view(ApplyView.DONE));
+                ApplyView.DONE.converting());
         return level == WaitLevel.GONE && installed == ExitCode.SUCCESS ? session.awaitDrained(selected) : installed;
     }
 
@@ -135,15 +133,5 @@ final class MemberTargets {
 
     private static SortedSet<String> pools(ChangeMembersResponse response) {
         return members(response).stream().map(MemberPath::pool).collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    private static View<ChangeMembersResponse> view(ApplyView view) {
-        return (response, page) -> view.show(
-                ApplyResponse.newBuilder()
-                        .setRevision(response.getRevision())
-                        .addAllChanges(response.getChangesList())
-                        .addAllPools(response.getPoolsList())
-                        .build(),
-                page);
     }
 }

@@ -2,11 +2,9 @@ package io.quorumlb.lbctl.object;
 
 import io.quorumlb.lbctl.option.CommitWait;
 import io.quorumlb.lbctl.output.ApplyView;
-import io.quorumlb.lbctl.output.View;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.DeleteCascadeRequest;
 import io.quorumlb.proto.v1.DeleteCascadeResponse;
 import io.quorumlb.proto.v1.ObjectKind;
@@ -49,13 +47,13 @@ public final class DeleteOptions {
                 .setDryRun(dryRun)
                 .build();
         if (dryRun) {
-            session.show(stub -> stub.deleteCascade(request), view(ApplyView.PLANNED));
+            session.show(stub -> stub.deleteCascade(request), ApplyView.PLANNED.converting());
         } else {
             session.writeAndCheckGuards(
                     stub -> stub.deleteCascade(request),
                     response -> ApplyView.affectedPools(response.getChangesList()),
                     DeleteCascadeResponse::getRevision,
-                    view(ApplyView.DONE));
+                    ApplyView.DONE.converting());
         }
         return ExitCode.SUCCESS;
     }
@@ -74,15 +72,5 @@ public final class DeleteOptions {
             throw new CommandFailure(e.code(), lines)
                     .withRejection(e.rejection().orElseThrow());
         }
-    }
-
-    private static View<DeleteCascadeResponse> view(ApplyView view) {
-        return (response, page) -> view.show(
-                ApplyResponse.newBuilder()
-                        .setRevision(response.getRevision())
-                        .addAllChanges(response.getChangesList())
-                        .addAllPools(response.getPoolsList())
-                        .build(),
-                page);
     }
 }

@@ -5,6 +5,7 @@ import com.google.protobuf.FieldMask;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.quorumlb.client.RejectedException;
+import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.ApplyRequest;
@@ -48,15 +49,16 @@ public record ObjectUpdate<T extends Message>(T before, T after, long revision) 
      * Sends the changed fields through an update RPC. Uses {@link #apply} if the node predates that RPC, and if nothing
      * differs, which a field mask cannot express.
      *
-     * @param rpc sends the mask and the options, and converts the response
+     * @param rpc sends the updated object with the mask and the options
      */
-    public ApplyResponse send(ControlServiceBlockingStub stub, BiFunction<FieldMask, WriteOptions, ApplyResponse> rpc) {
+    public ApplyResponse send(ControlServiceBlockingStub stub, BiFunction<FieldMask, WriteOptions, Message> rpc) {
         List<String> paths = changedPaths(before, after);
         if (paths.isEmpty()) {
             return apply(stub);
         }
         try {
-            return rpc.apply(FieldMask.newBuilder().addAllPaths(paths).build(), precondition());
+            return ApplyView.convert(
+                    rpc.apply(FieldMask.newBuilder().addAllPaths(paths).build(), precondition()));
         } catch (RejectedException e) {
             if (e.code() != Status.Code.UNIMPLEMENTED) {
                 throw e;

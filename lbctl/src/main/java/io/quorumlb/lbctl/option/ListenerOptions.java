@@ -35,8 +35,7 @@ public final class ListenerOptions {
      * @throws io.quorumlb.lbctl.run.CommandFailure if a value is unknown
      */
     public void applyTo(Listener.Builder listener) {
-        hash.map(value -> EnumNames.parse(HashFields.values(), value, "--hash"))
-                .ifPresent(listener::setHash);
+        hash.map(value -> EnumNames.parse(HashFields.values(), value, "--hash")).ifPresent(listener::setHash);
         affinity.map(value -> EnumNames.parse(Affinity.values(), value, "--affinity"))
                 .ifPresent(listener::setAffinity);
         whenEmpty

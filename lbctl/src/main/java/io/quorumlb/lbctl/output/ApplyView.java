@@ -1,5 +1,7 @@
 package io.quorumlb.lbctl.output;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ChangeVerb;
 import io.quorumlb.proto.v1.FieldChange;
@@ -36,6 +38,23 @@ public enum ApplyView implements View<ApplyResponse> {
                         "%s would be applied to revision %d".formatted(count(changes), response.getRevision());
                 });
         response.getPoolsList().forEach(pool -> show(pool, page));
+    }
+
+    /** Copies the fields that the responses of all multi-object writes share with {@code Apply}, so that they print alike. */
+    public static ApplyResponse convert(Message response) {
+        ApplyResponse.Builder result = ApplyResponse.newBuilder();
+        for (FieldDescriptor field : ApplyResponse.getDescriptor().getFields()) {
+            FieldDescriptor source = response.getDescriptorForType().findFieldByName(field.getName());
+            if (source != null) {
+                result.setField(field, response.getField(source));
+            }
+        }
+        return result.build();
+    }
+
+    /** Returns this view for the response of another multi-object write. */
+    public View<Message> converting() {
+        return (response, page) -> show(convert(response), page);
     }
 
     /** Returns for example {@code 2 changes}. */

@@ -54,9 +54,7 @@ public final class PoolOverride implements SessionCommand {
     }
 
     private static Guard parseGuard(String text) {
-        String plain = EnumNames.lower(text)
-                .replaceFirst("^held-down-", "")
-                .replaceFirst("-held$", "");
+        String plain = EnumNames.lower(text).replaceFirst("^held-down-", "").replaceFirst("-held$", "");
         return EnumNames.parse(Guard.values(), plain, "--guard");
     }
 

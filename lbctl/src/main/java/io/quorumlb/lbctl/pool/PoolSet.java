@@ -12,7 +12,10 @@ import picocli.CommandLine.Parameters;
 
 /** Updates a pool in one revision. */
 @Command(
-        description = {"Update a pool. All options change in one revision, and omitted options keep their current values.", "To change the algorithm or the slot count, use 'lbctl pool upgrade'."},
+        description = {
+            "Update a pool. All options change in one revision, and omitted options keep their current values.",
+            "To change the algorithm or the slot count, use 'lbctl pool upgrade'."
+        },
         footer = {
             "# Change two settings in one revision",
             "lbctl pool set web --min-eligible 2 --panic 30%%",

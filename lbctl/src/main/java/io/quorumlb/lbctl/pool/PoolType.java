@@ -17,7 +17,6 @@ import io.quorumlb.proto.v1.ListPoolsResponse;
 import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.UpdatePoolRequest;
-import io.quorumlb.proto.v1.UpdatePoolResponse;
 import java.util.List;
 import java.util.function.Function;
 
@@ -49,18 +48,13 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
                 read.before().toBuilder().clearOverride().build(),
                 read.after().toBuilder().clearOverride().build(),
                 read.revision());
-        return stub -> update.send(stub, (mask, options) -> {
-            UpdatePoolResponse response = stub.updatePool(UpdatePoolRequest.newBuilder()
-                    .setPool(update.after())
-                    .setUpdateMask(mask)
-                    .setOptions(options)
-                    .build());
-            return ApplyResponse.newBuilder()
-                    .setRevision(response.getRevision())
-                    .addAllChanges(response.getChangesList())
-                    .addAllWarnings(response.getWarningsList())
-                    .build();
-        });
+        return stub -> update.send(
+                stub,
+                (mask, options) -> stub.updatePool(UpdatePoolRequest.newBuilder()
+                        .setPool(update.after())
+                        .setUpdateMask(mask)
+                        .setOptions(options)
+                        .build()));
     }
 
     @Override

@@ -178,7 +178,8 @@ final class ProtocolsIT {
                                             .filter(seen -> seen.getDetail().startsWith("weak: no response"))
                                             .count()
                                     == Lab.NODES.size());
-            String listed = setup.lbctl("member", "list", "--pool", "dns", "-o", "wide").out();
+            String listed =
+                    setup.lbctl("member", "list", "--pool", "dns", "-o", "wide").out();
             assertTrue(listed.contains("(weak: no response within 500 ms counts as up)"), listed);
             lab.container("be1").run("touch", "/run/deaf");
             awaitMember(lab, "be1", "an unreachable port is no silence", status -> status.getEffectiveWeight() == 0);
