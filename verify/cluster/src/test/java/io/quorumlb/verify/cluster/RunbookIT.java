@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Order(9)
 final class RunbookIT {
-    /** In execution order: the pages that remove members and listeners come late. */
+    /** In execution order: undo and rollback come after the pages that need the scratch objects. */
     private static final List<String> PAGES = List.of(
             "operations/status",
             "operations/troubleshooting",
@@ -30,12 +30,12 @@ final class RunbookIT {
             "operations/alerts",
             "configuration/access",
             "configuration/certificates",
-            "operations/history",
             "configuration/health-checks",
             "configuration/manifests",
             "configuration/pools",
             "configuration/listeners",
             "operations/members",
+            "operations/history",
             "operations/nodes",
             "operations/failures",
             "operations/backup",
@@ -74,6 +74,7 @@ final class RunbookIT {
     private static final List<Placeholder> PLACEHOLDERS = List.of(
             Placeholder.of("\\s+#.*", ""),
             Placeholder.of("--csr node", "--csr n1/node"),
+            Placeholder.of("--timeout 2m", "--timeout 20s"),
             Placeholder.of("POOL/MEMBER", "tried/be1"),
             Placeholder.of("\\bweb\\b|\\bweb(?=-tls|2)|\\bPOOL\\b|\\bLISTENER\\b|\\bOLD\\b", "tried"),
             Placeholder.of("NEW VIP", "tried-new 10.99.0.22"),
@@ -113,7 +114,9 @@ final class RunbookIT {
                     + "lbctl pool create tried --slots 256 --path /health --label team=a && lbctl pool create tried2 --path /health"
                     + " && lbctl member create be1 --pool tried --segment p2 10.20.0.2:8100"
                     + " && lbctl member create be3 --pool tried --segment p2 10.20.0.3:8100"
-                    + " && lbctl listener create tried 10.99.0.20:80 --pool tried");
+                    + " && lbctl listener create tried 10.99.0.20:80 --pool tried"
+                    // The revision that the documented undo commands revert.
+                    + " && lbctl member weight tried/be3 90");
             String revision =
                     node.shell("lbctl history | awk 'NR == 2 { print $1 }'").strip();
             assertTrue(revision.matches("[0-9]+"), revision);
@@ -124,7 +127,7 @@ final class RunbookIT {
                 Container.Output printed =
                         node.exec("bash", "-c", IN_SCRATCH_DIRECTORY + "REVISION=" + revision + "; " + command);
                 // Prose may name a command without its required arguments.
-                if (printed.status() > 1 && !printed.err().matches("(?s).*([Mm]issing required|missing command).*")) {
+                if (printed.status() > 1 && !printed.err().matches("(?s).*([Mm]issing required|missing command|specify either POOL/MEMBER).*")) {
                     wrong.add("%s: %d %s".formatted(command, printed.status(), printed.err()));
                 } else if (printed.status() == 1) {
                     Measurements.print(
