@@ -127,7 +127,9 @@ final class RunbookIT {
                 Container.Output printed =
                         node.exec("bash", "-c", IN_SCRATCH_DIRECTORY + "REVISION=" + revision + "; " + command);
                 // Prose may name a command without its required arguments.
-                if (printed.status() > 1 && !printed.err().matches("(?s).*([Mm]issing required|missing command|specify either POOL/MEMBER).*")) {
+                if (printed.status() > 1
+                        && !printed.err()
+                                .matches("(?s).*([Mm]issing required|missing command|specify either POOL/MEMBER).*")) {
                     wrong.add("%s: %d %s".formatted(command, printed.status(), printed.err()));
                 } else if (printed.status() == 1) {
                     Measurements.print(
