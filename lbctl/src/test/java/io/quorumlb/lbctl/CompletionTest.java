@@ -9,9 +9,7 @@ import io.grpc.Status;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.GlobalOptions;
-import io.quorumlb.proto.v1.ClusterNode;
 import io.quorumlb.proto.v1.ListMembersRequest;
-import io.quorumlb.proto.v1.ListNodesResponse;
 import io.quorumlb.proto.v1.ListPoolsResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,11 +34,7 @@ class CompletionTest {
             .answers("ListListeners", ObjectSamples.listeners())
             .answers("ListLoadBalancers", ObjectSamples.loadBalancers())
             .answers("ListSegments", ObjectSamples.segments())
-            .answers(
-                    "ListNodes",
-                    ListNodesResponse.newBuilder()
-                            .addNodes(ClusterNode.newBuilder().setId("n1"))
-                            .build());
+            .answers("GetClusterStatus", Samples.converged());
 
     @TempDir
     Path home = Path.of("");
@@ -95,8 +89,8 @@ class CompletionTest {
                 "listener set web-| web-http web-dns",
                 "listener create x --lb s| shop",
                 "lb set o| old",
-                "node remove n| n1",
-                "`node maintenance `| on off n1",
+                "node remove n| n1 n2 n3",
+                "`node maintenance `| on off n1 n2 n3",
                 "`no such command `| ``",
             })
     void completesCommandsOptionsValuesAndNames(String typed, String expected) {

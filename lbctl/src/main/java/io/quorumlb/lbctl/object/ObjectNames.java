@@ -2,20 +2,20 @@ package io.quorumlb.lbctl.object;
 
 import io.quorumlb.lbctl.session.PagedList;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.proto.v1.ClusterNode;
+import io.quorumlb.proto.v1.GetClusterStatusRequest;
 import io.quorumlb.proto.v1.ListListenersRequest;
 import io.quorumlb.proto.v1.ListListenersResponse;
 import io.quorumlb.proto.v1.ListLoadBalancersRequest;
 import io.quorumlb.proto.v1.ListLoadBalancersResponse;
 import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.ListMembersResponse;
-import io.quorumlb.proto.v1.ListNodesRequest;
 import io.quorumlb.proto.v1.ListPoolsRequest;
 import io.quorumlb.proto.v1.ListPoolsResponse;
 import io.quorumlb.proto.v1.ListSegmentsRequest;
 import io.quorumlb.proto.v1.ListSegmentsResponse;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.LoadBalancer;
+import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Segment;
 import java.util.List;
@@ -42,11 +42,12 @@ public final class ObjectNames {
             case "LISTENER" -> listeners(session);
             case "LB" -> loadBalancers(session);
             case "SEGMENT" -> segments(session);
+            // Not ListNodes: a dev cluster has no membership to list.
             case "NODE" ->
                 names(
-                        session.query(stub -> stub.listNodes(ListNodesRequest.getDefaultInstance()))
+                        session.query(stub -> stub.getClusterStatus(GetClusterStatusRequest.getDefaultInstance()))
                                 .getNodesList(),
-                        ClusterNode::getId);
+                        NodeStatus::getNode);
             case "CONTEXT" -> List.copyOf(session.contexts().byName().keySet());
             default -> List.of();
         };

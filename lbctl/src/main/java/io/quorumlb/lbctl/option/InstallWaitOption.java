@@ -11,7 +11,7 @@ public final class InstallWaitOption {
             names = "--wait",
             paramLabel = "none|committed|installed|serving",
             description =
-                    "Wait until the change is committed (none is the same), until every reachable node has verified it in its switch (installed), or until the member also receives traffic (serving).")
+                    "Wait until the change is committed (none is the same), until every reachable node has verified it in its switch (installed), or until the member also receives traffic (serving). 'lbctl member drain' also accepts gone.")
     private Optional<WaitLevel> level = Optional.empty();
 
     /**
