@@ -26,7 +26,6 @@ public record BackupHeader(
     private static final String FEATURE_LEVEL = "feature-level";
     private static final String LEFT_OUT = "left-out";
 
-    /** Copies the list. */
     public BackupHeader {
         leftOut = List.copyOf(leftOut);
     }

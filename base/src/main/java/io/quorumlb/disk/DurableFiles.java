@@ -16,11 +16,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** File operations whose result is on disk when they return. A new name is durable only after an fsync of its directory. */
+/**
+ * File operations whose result is on disk when they return. A new name is durable only after an fsync of its directory.
+ */
 public final class DurableFiles {
     private DurableFiles() {}
 
-    /** Writes a file's content in place and forces it. The name of a new file becomes durable with {@link #move} or {@link #forceName}. */
+    /**
+     * Writes a file's content in place and forces it. The name of a new file becomes durable with {@link #move} or
+     * {@link #forceName}.
+     */
     public static void write(Path file, byte[] content) throws IOException {
         force(Files.write(file, content));
     }
@@ -34,7 +39,9 @@ public final class DurableFiles {
                 content);
     }
 
-    /** Removes all permissions of group and others from a directory, which covers the files that libraries create in it. */
+    /**
+     * Removes all permissions of group and others from a directory, which covers the files that libraries create in it.
+     */
     public static void restrictToOwner(Path directory) throws IOException {
         Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(directory);
         if (permissions.retainAll(PosixFilePermissions.fromString("rwx------"))) {

@@ -8,13 +8,16 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
 /**
- * The conntrack sysctls that handovers and shared member ports need on the kernel datapath, where conntrack sees only the
- * client's side of a connection. They apply to the whole network namespace.
+ * The conntrack sysctls that handovers and shared member ports need on the kernel datapath, where conntrack sees only
+ * the client's side of a connection. They apply to the whole network namespace.
  */
 public enum ConntrackSysctl {
     /** Lets conntrack pick up a connection whose handshake it has not seen. */
     TCP_LOOSE("net.netfilter.nf_conntrack_tcp_loose", 1),
-    /** The idle timeout of a one-sided connection, in seconds: one day, as on the userspace datapath. The default is 300. */
+    /**
+     * The idle timeout of a one-sided connection, in seconds: one day, as on the userspace datapath. The default is
+     * 300.
+     */
     TCP_TIMEOUT_UNACKNOWLEDGED("net.netfilter.nf_conntrack_tcp_timeout_unacknowledged", 86_400);
 
     /** The directory of the sysctls of this process's network namespace. */

@@ -37,7 +37,6 @@ public final class NeighbourSubscription implements Pollable, AutoCloseable {
      * @param lost true if the socket buffer overflowed, so that only a dump gives the full state
      */
     public record Changes(List<KernelNeighbour> neighbours, boolean lost) {
-        /** Copies the list. */
         public Changes {
             neighbours = List.copyOf(neighbours);
         }

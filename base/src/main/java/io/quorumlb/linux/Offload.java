@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The offloads that must be off where a userspace datapath handles an interface's frames. The receive offloads coalesce TCP
- * segments into frames longer than the MTU, which Open vSwitch drops.
+ * The offloads that must be off where a userspace datapath handles an interface's frames. The receive offloads coalesce
+ * TCP segments into frames longer than the MTU, which Open vSwitch drops.
  */
 public enum Offload {
     /** The interface computes the checksums of outgoing packets. */

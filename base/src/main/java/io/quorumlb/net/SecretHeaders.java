@@ -6,8 +6,8 @@ import java.util.Locale;
 /** Decides which HTTP header values of a probe are secret: all except those of a few well-known headers. */
 public final class SecretHeaders {
     /**
-     * Replaces a secret value. The trailing space makes it an invalid header value, so that a node of an earlier release rejects it
-     * instead of sending it to members.
+     * Replaces a secret value. The trailing space makes it an invalid header value, so that a node of an earlier
+     * release rejects it instead of sending it to members.
      */
     public static final String MASK = "<hidden> ";
 

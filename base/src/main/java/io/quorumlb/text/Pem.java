@@ -23,7 +23,9 @@ import java.util.regex.Pattern;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Parses PEM certificates and private keys, for the node, the client library and lbctl. Errors never quote the content. */
+/**
+ * Parses PEM certificates and private keys, for the node, the client library and lbctl. Errors never quote the content.
+ */
 public final class Pem {
     /** The size limit for PEM files: four times a typical system CA bundle. */
     public static final int FILE_BYTES_MAX = 1 << 20;
@@ -81,7 +83,8 @@ public final class Pem {
     }
 
     /**
-     * Returns the first unencrypted private key in a file's content. PKCS #1 (RSA) and SEC1 (EC) keys are wrapped in a PKCS #8 envelope (RFC 5208) for the JDK, because Bouncy Castle is on the class path of {@code lbctl ca} only.
+     * Returns the first unencrypted private key in a file's content. PKCS #1 (RSA) and SEC1 (EC) keys are wrapped in a
+     * PKCS #8 envelope (RFC 5208) for the JDK, because Bouncy Castle is on the class path of {@code lbctl ca} only.
      *
      * @throws GeneralSecurityException with a message that follows the file's name
      */

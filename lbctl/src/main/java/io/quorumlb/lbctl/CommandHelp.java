@@ -13,8 +13,8 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /**
  * The help of one command, read from its picocli model. Both {@code --help} and the reference page are built from it.
  *
- * <p>The first sentence of a command's {@code description} is its summary in command lists. Its {@code footer} holds the
- * examples: command lines, each optionally preceded by a line that starts with #.
+ * <p>The first sentence of a command's {@code description} is its summary in command lists. Its {@code footer} holds
+ * the examples: command lines, each optionally preceded by a line that starts with #.
  */
 record CommandHelp(CommandSpec spec) {
     /** An argument or option as the user types it, for example {@code -f, --file FILE}, and its description. */

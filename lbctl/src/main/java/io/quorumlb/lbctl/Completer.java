@@ -27,11 +27,11 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * The hidden command behind the completion scripts: {@code lbctl __complete LINE WORD} prints one candidate per line, or
- * {@code :files} to request the shell's file completion. It never runs the command on the line.
+ * The hidden command behind the completion scripts: {@code lbctl __complete LINE WORD} prints one candidate per line,
+ * or {@code :files} to request the shell's file completion. It never runs the command on the line.
  *
- * <p>An argument's {@code paramLabel} selects its candidates: {@code tcp|udp} lists values, FILE and DIR complete paths,
- * and labels such as POOL complete {@linkplain ObjectNames object names}.
+ * <p>An argument's {@code paramLabel} selects its candidates: {@code tcp|udp} lists values, FILE and DIR complete
+ * paths, and labels such as POOL complete {@linkplain ObjectNames object names}.
  */
 final class Completer {
     static final String COMMAND = "__complete";

@@ -24,7 +24,6 @@ public record Balance(
         double overprovision,
         double surplus,
         double shortfall) {
-    /** Copies the list. */
     public Balance {
         shares = List.copyOf(shares);
     }

@@ -16,7 +16,6 @@ import java.util.TreeMap;
  * @param transfers moved slots, ordered by old and then new owner
  */
 public record Movement(int moved, int collateral, CollateralRange usual, List<Transfer> transfers) {
-    /** Copies the list. */
     public Movement {
         transfers = List.copyOf(transfers);
     }
@@ -27,8 +26,8 @@ public record Movement(int moved, int collateral, CollateralRange usual, List<Tr
      * @param from ID of the old owner, or {@link SlotTable#NO_OWNER}
      * @param to ID of the new owner, or {@link SlotTable#NO_OWNER}
      * @param slots number of slots, at least 1
-     * @param required true if a weight change required the move: the old owner's effective weight fell or the new owner's
-     *     rose, or the slot was or becomes unowned
+     * @param required true if a weight change required the move: the old owner's effective weight fell or the new
+     *     owner's rose, or the slot was or becomes unowned
      */
     public record Transfer(int from, int to, int slots, boolean required) {}
 

@@ -16,7 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** Applies a JSON request and drains be1 for a deployment. The variable API names a gRPC endpoint; the argument is the file. */
+/**
+ * Applies a JSON request and drains be1 for a deployment. The variable API names a gRPC endpoint; the argument is the
+ * file.
+ */
 public final class Deploy {
     private Deploy() {}
 

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The fields of a {@link Member} that clients can update in place. Field masks, the manifest diff, undo, linked pools and the codec all
- * follow {@link #ALL}.
+ * The fields of a {@link Member} that clients can update in place. Field masks, the manifest diff, undo, linked pools
+ * and the codec all follow {@link #ALL}.
  */
 public final class MemberFields {
     /** Setting the weight also resets the ceiling to it. */

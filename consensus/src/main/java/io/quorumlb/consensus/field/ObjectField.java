@@ -5,7 +5,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * A field of a configuration object that clients can update in place. Each field has one instance, so fields are compared by identity.
+ * A field of a configuration object that clients can update in place. Each field has one instance, so fields are
+ * compared by identity.
  *
  * @param <T> the object type
  * @param <V> the value type

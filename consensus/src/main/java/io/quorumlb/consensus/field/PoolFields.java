@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The fields of a {@link Pool} that clients can update in place. Field masks, the manifest diff, undo and the codec all follow {@link
- * #ALL}. The algorithm and the slot count are missing because they change through an upgrade.
+ * The fields of a {@link Pool} that clients can update in place. Field masks, the manifest diff, undo and the codec all
+ * follow {@link #ALL}. The algorithm and the slot count are missing because they change through an upgrade.
  */
 public final class PoolFields {
     public static final ObjectField<Pool, HealthMonitor> MONITOR =

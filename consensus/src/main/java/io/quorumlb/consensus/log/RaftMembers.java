@@ -18,7 +18,6 @@ public record RaftMembers(List<String> voterDifferences, Duration differingFor, 
     /** The result when Raft's configuration equals the committed nodes. */
     public static final RaftMembers AS_COMMITTED = new RaftMembers(List.of(), Duration.ZERO, new TreeSet<>());
 
-    /** Copies the collections. */
     public RaftMembers {
         voterDifferences = List.copyOf(voterDifferences);
         unreplicated = Collections.unmodifiableSortedSet(new TreeSet<>(unreplicated));

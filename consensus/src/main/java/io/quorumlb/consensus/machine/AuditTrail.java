@@ -15,7 +15,6 @@ public record AuditTrail(List<WriteRecord> records) {
     /** The maximum number of records; a further one evicts the oldest. */
     public static final int COUNT_MAX = 10_000;
 
-    /** Copies the list. */
     public AuditTrail {
         records = List.copyOf(records);
     }

@@ -23,7 +23,6 @@ public record ClusterNodes(
         SortedMap<NodeId, String> outOfService,
         SortedMap<NodeId, Maintenance> maintenance)
         implements ClusterNodesBuilder.With {
-    /** Copies the maps. */
     public ClusterNodes {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
         outOfService = Collections.unmodifiableSortedMap(new TreeMap<>(outOfService));

@@ -67,7 +67,6 @@ public sealed interface Command {
         /** The maximum number of edits in a batch. */
         public static final int PARTS_MAX = 20_000;
 
-        /** Copies the lists. */
         public Batch {
             parts = List.copyOf(parts);
             timers = List.copyOf(timers);
@@ -204,7 +203,6 @@ public sealed interface Command {
      *     service
      */
     record SetService(NodeId node, Service service, String reason, SortedSet<NodeId> staying) implements Command {
-        /** Copies the set. */
         public SetService {
             staying = Collections.unmodifiableSortedSet(new TreeSet<>(staying));
         }
@@ -215,7 +213,6 @@ public sealed interface Command {
      * membership is already committed.
      */
     record BootstrapCluster(List<ClusterNode> nodes) implements Command {
-        /** Copies the list. */
         public BootstrapCluster {
             nodes = List.copyOf(nodes);
         }
@@ -241,7 +238,6 @@ public sealed interface Command {
      */
     record AssignGateways(SortedMap<GatewayId, NodeId> before, SortedMap<GatewayId, NodeId> moved, String reason)
             implements Command {
-        /** Copies the maps. */
         public AssignGateways {
             before = Collections.unmodifiableSortedMap(new TreeMap<>(before));
             moved = Collections.unmodifiableSortedMap(new TreeMap<>(moved));
@@ -261,7 +257,6 @@ public sealed interface Command {
     record SetMaintenance(
             NodeId node, Service service, String reason, String by, SortedSet<NodeId> staying, int stayingMin)
             implements Command {
-        /** Copies the set. */
         public SetMaintenance {
             staying = Collections.unmodifiableSortedSet(new TreeSet<>(staying));
         }

@@ -18,7 +18,6 @@ import java.util.TreeSet;
  * @param movement the slots that move between the current table and one without those members
  */
 public record Compaction(List<Member> retired, Movement movement) {
-    /** Copies the list. */
     public Compaction {
         retired = List.copyOf(retired);
     }

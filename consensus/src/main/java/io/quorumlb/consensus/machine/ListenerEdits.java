@@ -93,8 +93,9 @@ final class ListenerEdits {
     }
 
     /**
-     * The listeners that can conflict with each other. A single port conflicts only with the same port, because it may lie in any
-     * range. The wider listeners of a VIP and protocol form one group, which {@link #RANGES_MAX} keeps small.
+     * The listeners that can conflict with each other. A single port conflicts only with the same port, because it may
+     * lie in any range. The wider listeners of a VIP and protocol form one group, which {@link #RANGES_MAX} keeps
+     * small.
      *
      * @param protocol IP protocol number; 0 for all protocols
      * @param port the single port; 0 for the wider listeners

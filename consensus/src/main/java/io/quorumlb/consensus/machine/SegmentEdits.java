@@ -77,7 +77,10 @@ final class SegmentEdits {
                 .orElseGet(() -> Rejections.notFound("segment.name", "segment '%s'".formatted(name)));
     }
 
-    /** Returns the first new segment, or segment with other networks, that conflicts with a segment, a VIP or its own members. */
+    /**
+     * Returns the first new segment, or segment with other networks, that conflicts with a segment, a VIP or its own
+     * members.
+     */
     static Optional<ValidationError> validate(ConfigTransaction transaction, Model next, SegmentIndex index) {
         if (transaction.touched().segments.isEmpty()) {
             return Optional.empty();

@@ -16,7 +16,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The segments of a configuration, indexed by prefix. The prefixes may overlap; of several matches the lowest ID is returned. */
+/**
+ * The segments of a configuration, indexed by prefix. The prefixes may overlap; of several matches the lowest ID is
+ * returned.
+ */
 final class SegmentIndex {
     private final SortedMap<IpAddress, List<Segment>> byNetworkAddress = new TreeMap<>();
     private final SortedMap<IpFamily, SortedSet<Integer>> prefixLengths = new TreeMap<>();

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
- * Limits on the two quantities that are products of object counts, so that a small write cannot exhaust every node's memory. Both
- * are above what a node can serve: it reads at most 2^20 flows from its switch and reports on at most 2^18 members. A configuration
- * that already exceeds a limit may still shrink.
+ * Limits on the two quantities that are products of object counts, so that a small write cannot exhaust every node's
+ * memory. Both are above what a node can serve: it reads at most 2^20 flows from its switch and reports on at most 2^18
+ * members. A configuration that already exceeds a limit may still shrink.
  */
 final class SizeLimits {
     private static final int SINCE = 2;

@@ -22,8 +22,8 @@ public final class StateMachine {
     }
 
     /**
-     * Applies a committed entry of the Raft log. An exception rejects the entry and leaves the state as it was: every node would
-     * throw it, also after each restart, so it must not stop them.
+     * Applies a committed entry of the Raft log. An exception rejects the entry and leaves the state as it was: every
+     * node would throw it, also after each restart, so it must not stop them.
      */
     public static ApplyResult applyCommitted(ClusterState state, Command command) {
         try {

@@ -12,7 +12,6 @@ public sealed interface ManifestPlan {
      * @param changes in execution order; empty if the configuration already matches
      */
     record Changes(List<PlannedChange> changes) implements ManifestPlan {
-        /** Copies the list. */
         public Changes {
             changes = List.copyOf(changes);
         }

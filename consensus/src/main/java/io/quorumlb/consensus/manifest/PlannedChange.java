@@ -19,7 +19,6 @@ public record PlannedChange(ObjectKind kind, String name, Verb verb, List<Comman
         DELETE
     }
 
-    /** Copies the list. */
     public PlannedChange {
         edits = List.copyOf(edits);
     }

@@ -18,7 +18,6 @@ public sealed interface UndoPlan {
      * @param conflicts the reasons, at least one
      */
     record Blocked(List<Conflict> conflicts) implements UndoPlan {
-        /** Copies the list. */
         public Blocked {
             conflicts = List.copyOf(conflicts);
         }

@@ -37,8 +37,8 @@ public record ClusterNode(NodeId id, IpAddress address, VotingRole role, String 
     }
 
     /**
-     * Returns true if a process with the given data directory may be this node. Once a directory is committed only that one is
-     * accepted; before that, any directory that carries the node's enrollment.
+     * Returns true if a process with the given data directory may be this node. Once a directory is committed only that
+     * one is accepted; before that, any directory that carries the node's enrollment.
      */
     public boolean accepts(String otherDisk) {
         if (!disk.isEmpty()) {

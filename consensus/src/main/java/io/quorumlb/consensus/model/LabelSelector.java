@@ -31,7 +31,6 @@ public record LabelSelector(List<Term> terms) {
         record Absent(String key) implements Term {}
     }
 
-    /** Copies the list. */
     public LabelSelector {
         terms = List.copyOf(terms);
     }

@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * The reverse lookups of a {@link Model}, so that a loop over one kind of object never scans another kind. Each lookup is built on
- * first use. Lists are in ID order.
+ * The reverse lookups of a {@link Model}, so that a loop over one kind of object never scans another kind. Each lookup
+ * is built on first use. Lists are in ID order.
  */
 final class ModelIndex {
     private final IdMap<Pool> pools;

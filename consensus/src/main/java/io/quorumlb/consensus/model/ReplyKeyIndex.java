@@ -9,10 +9,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The reply keys of one member address, indexed by their source ports: one host may have thousands of members and port ranges.
+ * The reply keys of one member address, indexed by their source ports: one host may have thousands of members and port
+ * ranges.
  *
- * <p>Keys are grouped by protocol and by range length, in powers of two, and sorted by their first port within a group. The
- * group's longest possible range bounds how far below a port a lookup must start.
+ * <p>Keys are grouped by protocol and by range length, in powers of two, and sorted by their first port within a group.
+ * The group's longest possible range bounds how far below a port a lookup must start.
  */
 public final class ReplyKeyIndex {
     private final SortedMap<Group, SortedMap<Integer, List<Entry>>> groups =
@@ -43,7 +44,9 @@ public final class ReplyKeyIndex {
                 .add(new Entry(size++, key));
     }
 
-    /** Returns the other keys that one packet could match together with this key, in the order in which they were added. */
+    /**
+     * Returns the other keys that one packet could match together with this key, in the order in which they were added.
+     */
     public List<ReplyKey> overlapping(ReplyKey key) {
         PortRange ports = key.ports();
         int protocol = Group.of(key).protocol();

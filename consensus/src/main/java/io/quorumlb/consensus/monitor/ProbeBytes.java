@@ -17,7 +17,6 @@ public final class ProbeBytes {
         this.bytes = bytes;
     }
 
-    /** Copies the bytes. */
     public static ProbeBytes of(byte[] bytes) {
         if (bytes.length > LENGTH_MAX) {
             throw new IllegalArgumentException("%d bytes are outside 0..%d".formatted(bytes.length, LENGTH_MAX));

@@ -23,7 +23,6 @@ public sealed interface Plan {
 
     /** Changes are due, but all of them are held back. */
     record Held(List<Hold> holds) implements Plan {
-        /** Copies the list. */
         public Held {
             holds = List.copyOf(holds);
         }
@@ -45,7 +44,6 @@ public sealed interface Plan {
      */
     record Commit(Command.CommitGeneration command, Movement movement, SortedSet<Integer> byHealth, List<Hold> holds)
             implements Plan {
-        /** Copies the collections. */
         public Commit {
             byHealth = Collections.unmodifiableSortedSet(new TreeSet<>(byHealth));
             holds = List.copyOf(holds);

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The phase in which the members of an empty pool pass their checks one after the other. A handover would keep all UDP flows,
- * new ones too, on the first member. The phase ends when all members serve, when one loses traffic, or after {@link #length}.
+ * The phase in which the members of an empty pool pass their checks one after the other. A handover would keep all UDP
+ * flows, new ones too, on the first member. The phase ends when all members serve, when one loses traffic, or after
+ * {@link #length}.
  *
  * @param first the generation with which the pool began to serve
  * @param servedBefore true if the pool is recovering from an outage
@@ -52,8 +53,8 @@ public record PoolStart(PoolGeneration first, boolean servedBefore) {
     }
 
     /**
-     * Returns the generation without a handover. After an outage, clients have reconnected at once, so their TCP connections are
-     * still handed over and only UDP flows follow their slots.
+     * Returns the generation without a handover. After an outage, clients have reconnected at once, so their TCP
+     * connections are still handed over and only UDP flows follow their slots.
      */
     public CommitGeneration adjust(CommitGeneration next) {
         return servedBefore ? next.withRemembered(Remembered.DATAGRAMS) : next.withHandoverFrom(0);

@@ -41,7 +41,6 @@ public record PoolView(
         SETTLING
     }
 
-    /** Copies the collections. */
     public PoolView {
         verdicts = Collections.unmodifiableSortedMap(new TreeMap<>(verdicts));
         disputed = Collections.unmodifiableSortedSet(new TreeSet<>(disputed));

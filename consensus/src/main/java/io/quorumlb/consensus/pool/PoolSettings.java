@@ -22,7 +22,6 @@ public record PoolSettings(SortedMap<Integer, MemberSettings> members) {
      */
     public record MemberSettings(int weight, AdminState admin, int ceiling) {}
 
-    /** Copies the map. */
     public PoolSettings {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
     }

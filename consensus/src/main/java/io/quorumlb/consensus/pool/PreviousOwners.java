@@ -27,7 +27,6 @@ public record PreviousOwners(
         SortedSet<Integer> lost,
         SortedMap<Integer, TableMember> deleted,
         Remembered remembered) {
-    /** Copies the collections. */
     public PreviousOwners {
         lost = Collections.unmodifiableSortedSet(new TreeSet<>(lost));
         deleted = Collections.unmodifiableSortedMap(new TreeMap<>(deleted));

@@ -44,7 +44,6 @@ public record ClusterBootstrap(String identity, SortedSet<NodeId> nodes) {
     private static final String PENDING = "restore: pending";
     private static final String REPLACED = "in place of: ";
 
-    /** Copies the set. */
     public ClusterBootstrap {
         nodes = Collections.unmodifiableSortedSet(new TreeSet<>(nodes));
     }

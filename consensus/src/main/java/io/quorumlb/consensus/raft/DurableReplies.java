@@ -60,8 +60,8 @@ final class DurableReplies implements ServerInterceptor {
     }
 
     /**
-     * Ratis 3.3 acknowledges a resent entry as soon as it finds it in the log's cache, even if the first copy is still queued for the
-     * disk. In every other case the entry has been flushed and this returns at once.
+     * Ratis 3.3 acknowledges a resent entry as soon as it finds it in the log's cache, even if the first copy is still
+     * queued for the disk. In every other case the entry has been flushed and this returns at once.
      */
     private void awaitFlush(long index, Context call) throws IOException {
         RaftServer.Division division = stateMachine.getServer().join().getDivision(stateMachine.getGroupId());

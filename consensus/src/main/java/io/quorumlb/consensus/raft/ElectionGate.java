@@ -56,8 +56,8 @@ final class ElectionGate {
     }
 
     /**
-     * Returns true if this node became a candidate between its promotion and the end of the pause, and no leader has appeared since.
-     * Ratis does not start the skipped election later; only a restart does.
+     * Returns true if this node became a candidate between its promotion and the end of the pause, and no leader has
+     * appeared since. Ratis does not start the skipped election later; only a restart does.
      */
     boolean missedElection(DivisionInfo info) {
         if (resumedAt.isEmpty() || !info.isCandidate()) {

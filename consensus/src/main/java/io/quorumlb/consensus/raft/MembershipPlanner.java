@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 /**
  * Chooses the next step that brings Ratis' configuration closer to the committed nodes. Has no state and does no I/O.
  *
- * <p>Each step changes one peer: Ratis rejects a request that adds half of the voters, and one absent peer must not hold up the
- * others. A step is never chosen if the responsive peers would not be a majority afterwards, because Ratis does not check that and
- * the change could not be undone.
+ * <p>Each step changes one peer: Ratis rejects a request that adds half of the voters, and one absent peer must not
+ * hold up the others. A step is never chosen if the responsive peers would not be a majority afterwards, because Ratis
+ * does not check that and the change could not be undone.
  *
  * @param self the leader
  * @param actual Ratis' stable configuration

@@ -64,7 +64,10 @@ final class RaftLeadershipTransfer {
                 .orElseGet(() -> otherVoters().stream().map(PeerIds::node).toList()));
     }
 
-    /** Tries the voters among the given nodes in order; completes with true once one of them leads. Never fails exceptionally. */
+    /**
+     * Tries the voters among the given nodes in order; completes with true once one of them leads. Never fails
+     * exceptionally.
+     */
     CompletableFuture<Boolean> toFirstOf(List<NodeId> nodes) {
         List<RaftPeerId> voters = otherVoters();
         List<RaftPeerId> candidates = nodes.stream()

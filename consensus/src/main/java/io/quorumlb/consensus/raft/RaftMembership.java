@@ -33,12 +33,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconciles Ratis' configuration with the committed nodes, one {@link MembershipPlanner} step at a time. Only the leader acts. A
- * node whose data directory is not committed yet is left out.
+ * Reconciles Ratis' configuration with the committed nodes, one {@link MembershipPlanner} step at a time. Only the
+ * leader acts. A node whose data directory is not committed yet is left out.
  *
- * <p>Ratis 3.3.0 never marks a listener as caught up in the term that added it ({@code LeaderStateImpl.checkStaging}). Within that
- * term, a later failed join stops replication to the listener, its own outage fails every later join, and after a restart it may
- * neither read nor vote. The leader therefore starts a new term after each addition.
+ * <p>Ratis 3.3.0 never marks a listener as caught up in the term that added it ({@code LeaderStateImpl.checkStaging}).
+ * Within that term, a later failed join stops replication to the listener, its own outage fails every later join, and
+ * after a restart it may neither read nor vote. The leader therefore starts a new term after each addition.
  *
  * <p>{@link #applied} and {@link #members} may be called from any thread; {@link #check} from one thread only.
  */
@@ -49,7 +49,9 @@ final class RaftMembership {
     private static final Duration REMOVAL_DELAY = Duration.ofSeconds(1);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-    /** Leadership cannot be transferred while a join is attempted, so the attempts for an absent node are spaced out. */
+    /**
+     * Leadership cannot be transferred while a join is attempted, so the attempts for an absent node are spaced out.
+     */
     private static final Duration JOIN_RETRY_DELAY_MAX = Duration.ofSeconds(5);
 
     private static final Duration REQUEST_LIMIT = Duration.ofSeconds(10);
@@ -226,8 +228,9 @@ final class RaftMembership {
     }
 
     /**
-     * Returns the committed nodes except those that came back under the same peer ID in this term, which happens below feature
-     * level 2. The leader never resends what that ID has acknowledged, so the peer is removed first and then added again.
+     * Returns the committed nodes except those that came back under the same peer ID in this term, which happens below
+     * feature level 2. The leader never resends what that ID has acknowledged, so the peer is removed first and then
+     * added again.
      */
     private static PeerRoles withoutStalePeers(Committed known, Term term) {
         PeerRoles desired = roles(known.nodes());

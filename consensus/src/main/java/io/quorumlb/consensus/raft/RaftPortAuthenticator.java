@@ -35,7 +35,10 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
     private static final Status NOT_RAFT =
             Status.PERMISSION_DENIED.withDescription("this port serves only Raft peers: use the node's API");
 
-    /** Ratis does not check the addressee: a replacement would acknowledge entries and vote on behalf of its predecessor. */
+    /**
+     * Ratis does not check the addressee: a replacement would acknowledge entries and vote on behalf of its
+     * predecessor.
+     */
     private static final Status OTHER_PEER =
             Status.UNAVAILABLE.withDescription("a different Raft peer now runs at this address");
 

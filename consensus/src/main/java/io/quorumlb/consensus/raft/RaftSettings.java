@@ -18,8 +18,8 @@ import java.util.UUID;
  *     read from the log on later starts
  * @param clusterId the cluster name; nodes of another cluster are rejected
  * @param directory the directory for the log and snapshots; created if necessary
- * @param identity distinguishes the cluster from the one that it was restored from, see {@link ClusterBootstrap}; empty if it
- *     was bootstrapped without state
+ * @param identity distinguishes the cluster from the one that it was restored from, see {@link ClusterBootstrap}; empty
+ *     if it was bootstrapped without state
  * @param electionMin the minimum election timeout, 50 ms..1 min
  * @param electionMax the maximum election timeout, {@code electionMin}..1 min
  * @param start whether the log was, or will be, started by bootstrap or by joining

@@ -120,7 +120,9 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Called when a snapshot has been received: the last callback before Ratis publishes it and purges the Raft log. */
+    /**
+     * Called when a snapshot has been received: the last callback before Ratis publishes it and purges the Raft log.
+     */
     @Override
     public void pause() {
         try {

@@ -24,7 +24,10 @@ final class StorageSync {
     /** The log directory at its last fsync for a flush; used by the log writer's thread only. */
     private Listing flushed = new Listing(FileTime.fromMillis(0), List.of());
 
-    /** The modification time alone is too coarse, and the names alone miss a segment that was truncated and created again. */
+    /**
+     * The modification time alone is too coarse, and the names alone miss a segment that was truncated and created
+     * again.
+     */
     private record Listing(FileTime modified, List<Path> segments) {}
 
     /** Creates the helper for the storage directory of one Raft group. */
@@ -47,7 +50,10 @@ final class StorageSync {
         }
     }
 
-    /** Forces a received snapshot, its checksum and the staging directory that is about to replace the snapshot directory. */
+    /**
+     * Forces a received snapshot, its checksum and the staging directory that is about to replace the snapshot
+     * directory.
+     */
     void forceReceivedSnapshot() throws IOException {
         Path staging = group.resolve("tmp");
         if (!Files.isDirectory(staging)) {
@@ -72,8 +78,8 @@ final class StorageSync {
     }
 
     /**
-     * Restores the snapshot directory after a crash between the two renames by which Ratis replaces it. The log is purged only
-     * afterwards, so it still continues the old snapshot.
+     * Restores the snapshot directory after a crash between the two renames by which Ratis replaces it. The log is
+     * purged only afterwards, so it still continues the old snapshot.
      */
     static void undoInterruptedInstall(Path group) throws IOException {
         Path snapshots = group.resolve(SNAPSHOTS);

@@ -45,7 +45,6 @@ public record ReverseDelta(
      * @param created the IDs of created objects
      */
     public record Part<T>(SortedMap<Integer, T> old, SortedSet<Integer> created) {
-        /** Copies the collections. */
         public Part {
             old = Collections.unmodifiableSortedMap(new TreeMap<>(old));
             created = Collections.unmodifiableSortedSet(new TreeSet<>(created));

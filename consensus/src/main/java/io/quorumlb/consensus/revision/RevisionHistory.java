@@ -23,7 +23,6 @@ public record RevisionHistory(List<Revision> revisions, long bytes) {
      */
     public static final long BYTES_MAX = 8 << 20;
 
-    /** Copies the list. */
     public RevisionHistory {
         revisions = List.copyOf(revisions);
     }

@@ -8,7 +8,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Binds the updatable fields of an object to its protobuf message. The same bindings convert whole objects and masked updates.
+ * Binds the updatable fields of an object to its protobuf message. The same bindings convert whole objects and masked
+ * updates.
  *
  * @param <T> the object type
  * @param <M> its message

@@ -64,7 +64,9 @@ public final class MemberCodec {
         return FIELDS.decode(member.withMeta(ObjectMeta.NONE.withRevision(revision)), message);
     }
 
-    /** Returns the patch that sets the masked fields to their values in the message. The mask must name whole fields. */
+    /**
+     * Returns the patch that sets the masked fields to their values in the message. The mask must name whole fields.
+     */
     public static Patch<Member> patch(MemberOrBuilder message, FieldMask mask) {
         return FIELDS.decodePatch(message, mask);
     }

@@ -15,7 +15,10 @@ import java.util.Optional;
 
 /** Converts pools and pool updates. Errors are reported as in {@link ModelCodec}. */
 public final class PoolCodec {
-    /** A default value is left unset, so that the entry needs no higher feature level than it did before the field existed. */
+    /**
+     * A default value is left unset, so that the entry needs no higher feature level than it did before the field
+     * existed.
+     */
     static final FieldBindings<Pool, PoolOrBuilder, io.quorumlb.proto.v1.Pool.Builder> FIELDS = new FieldBindings<>(
             PoolFields.ALL,
             List.of(
@@ -84,7 +87,9 @@ public final class PoolCodec {
         return FIELDS.decode(pool, message);
     }
 
-    /** Returns the patch that sets the masked fields to their values in the message. The mask must name whole fields. */
+    /**
+     * Returns the patch that sets the masked fields to their values in the message. The mask must name whole fields.
+     */
     public static Patch<Pool> patch(PoolOrBuilder message, FieldMask mask) {
         return FIELDS.decodePatch(message, mask);
     }

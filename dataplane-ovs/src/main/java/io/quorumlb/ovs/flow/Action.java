@@ -200,8 +200,8 @@ public sealed interface Action {
      * The {@code ct} action: passes the packet through conntrack.
      *
      * @param zone conntrack zone, 0..65535
-     * @param next table to recirculate to with the conntrack fields set; {@link #NO_RECIRCULATION} continues with the next action and
-     *     leaves them unset
+     * @param next table to recirculate to with the conntrack fields set; {@link #NO_RECIRCULATION} continues with the
+     *     next action and leaves them unset
      * @param commit whether to commit the connection
      * @param force whether to first delete an existing entry that was created in the opposite direction
      * @param onCommit actions that write the connection's mark; only allowed with {@code commit}

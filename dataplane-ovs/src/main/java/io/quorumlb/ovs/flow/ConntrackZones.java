@@ -1,8 +1,8 @@
 package io.quorumlb.ovs.flow;
 
 /**
- * The conntrack zones that a node uses. Zones are local to a switch and appear in no message between nodes, so the nodes of a
- * cluster may differ in them.
+ * The conntrack zones that a node uses. Zones are local to a switch and appear in no message between nodes, so the
+ * nodes of a cluster may differ in them.
  */
 public sealed interface ConntrackZones {
     /** The highest zone that Open vSwitch has. */
@@ -30,7 +30,10 @@ public sealed interface ConntrackZones {
     /** Returns true if the node may use and flush the zone. */
     boolean contains(int zone);
 
-    /** The layout of a node without a configured range. It spans all zones, and so collides with OVN, which counts from 1 too. */
+    /**
+     * The layout of a node without a configured range. It spans all zones, and so collides with OVN, which counts from
+     * 1 too.
+     */
     record ByPoolId() implements ConntrackZones {
         @Override
         public int tcp(int poolId) {
@@ -59,8 +62,8 @@ public sealed interface ConntrackZones {
     }
 
     /**
-     * A configured range: three zones for shared member ports, then two for each pool ID. IDs beyond the range wrap around, so
-     * two pools can share their zones.
+     * A configured range: three zones for shared member ports, then two for each pool ID. IDs beyond the range wrap
+     * around, so two pools can share their zones.
      *
      * @param first lowest zone, at least 1
      * @param last highest zone, at most 65535

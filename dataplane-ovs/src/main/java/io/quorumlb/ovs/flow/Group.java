@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
  * @param actions the bucket's actions, in order
  */
 public record Group(int id, Selection selection, List<Action> actions) {
-    /** Copies the list. */
     public Group {
         actions = Collections.unmodifiableList(new ArrayList<>(actions));
     }

@@ -12,7 +12,6 @@ public sealed interface Instruction {
      * @param actions the actions, in order
      */
     record ApplyActions(List<Action> actions) implements Instruction {
-        /** Copies the list. */
         public ApplyActions {
             actions = List.copyOf(actions);
         }

@@ -19,7 +19,6 @@ import java.util.TreeSet;
  */
 public record SwitchDatabase(
         String version, Optional<Bridge> bridge, SortedMap<String, Port> ports, SortedMap<String, String> settings) {
-    /** Copies the maps. */
     public SwitchDatabase {
         ports = Collections.unmodifiableSortedMap(new TreeMap<>(ports));
         settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));

@@ -21,7 +21,6 @@ public record SwitchSnapshot(
         List<InstalledFlow> foreign,
         SortedMap<String, SwitchPort> ports,
         SortedMap<Integer, Group> groups) {
-    /** Copies the collections. */
     public SwitchSnapshot {
         foreign = Collections.unmodifiableList(new ArrayList<>(foreign));
         ports = Collections.unmodifiableSortedMap(new TreeMap<>(ports));

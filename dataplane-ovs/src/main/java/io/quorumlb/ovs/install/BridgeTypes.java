@@ -23,7 +23,6 @@ public record BridgeTypes(String datapath, SortedMap<String, String> ports) {
     private static final Pattern BRIDGE = Pattern.compile("  (\\S+):");
     private static final Pattern PORT = Pattern.compile("    (\\S+) \\S+: \\((\\w+).*");
 
-    /** Copies the map. */
     public BridgeTypes {
         ports = Collections.unmodifiableSortedMap(new TreeMap<>(ports));
     }

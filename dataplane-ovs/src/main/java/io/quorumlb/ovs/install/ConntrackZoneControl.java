@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the conntrack zones that a bridge's flows use. A zone is configured and flushed before the first flow uses it, and flushed
- * again after the last one. Zones outside the node's own range are never touched. Not thread-safe, except for {@link #count}.
+ * Manages the conntrack zones that a bridge's flows use. A zone is configured and flushed before the first flow uses
+ * it, and flushed again after the last one. Zones outside the node's own range are never touched. Not thread-safe,
+ * except for {@link #count}.
  */
 final class ConntrackZoneControl {
     private static final Duration COUNT_TIMEOUT = Duration.ofMillis(500);
@@ -40,7 +41,10 @@ final class ConntrackZoneControl {
     private Map<FlowKey, List<Integer>> users = new HashMap<>();
     /** A flow dump that is newer than {@link #users}. It is scanned only when a change needs it. */
     private Optional<FlowMap<InstalledFlow>> dump = Optional.empty();
-    /** Zones that this process has flushed since their use began. Flows that another client deleted get their entries back. */
+    /**
+     * Zones that this process has flushed since their use began. Flows that another client deleted get their entries
+     * back.
+     */
     private final SortedSet<Integer> clean = new TreeSet<>();
 
     ConntrackZoneControl(OvsBridge bridge, ConntrackZones zones) {

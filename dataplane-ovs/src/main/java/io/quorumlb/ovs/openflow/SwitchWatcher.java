@@ -5,7 +5,8 @@ import java.util.function.Consumer;
 /**
  * Callbacks for asynchronous switch events. Neither may block.
  *
- * @param onFlowsChanged another client changed flows; called for every monitor update, so the callback should coalesce them
+ * @param onFlowsChanged another client changed flows; called for every monitor update, so the callback should coalesce
+ *     them
  * @param onDisconnect an established connection has closed, with the reason
  */
 public record SwitchWatcher(Runnable onFlowsChanged, Consumer<String> onDisconnect) {

@@ -58,8 +58,8 @@ public final class BridgeEditor implements AutoCloseable {
     }
 
     /**
-     * Returns the conntrack zones that other bridges have recorded as {@code external_ids:ct-zone-*}, as OVN does, by bridge name.
-     * Bridges of another datapath type are left out, because they use another connection tracker.
+     * Returns the conntrack zones that other bridges have recorded as {@code external_ids:ct-zone-*}, as OVN does, by
+     * bridge name. Bridges of another datapath type are left out, because they use another connection tracker.
      */
     public SortedMap<String, SortedSet<Integer>> zonesOfOtherBridges(DatapathType datapath) throws IOException {
         SortedMap<String, SortedSet<Integer>> zones = new TreeMap<>();

@@ -17,7 +17,6 @@ public sealed interface DatabaseChange {
      * @param externalIds the bridge's {@code external_ids}
      */
     record AddBridge(String datapathType, SortedMap<String, String> externalIds) implements DatabaseChange {
-        /** Copies the map. */
         public AddBridge {
             externalIds = Collections.unmodifiableSortedMap(new TreeMap<>(externalIds));
         }
@@ -42,7 +41,6 @@ public sealed interface DatabaseChange {
             SortedMap<String, String> options,
             SortedMap<String, String> externalIds)
             implements DatabaseChange {
-        /** Copies the maps. */
         public AddPort {
             options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
             externalIds = Collections.unmodifiableSortedMap(new TreeMap<>(externalIds));
@@ -57,7 +55,6 @@ public sealed interface DatabaseChange {
 
     /** Sets entries of a port's {@code external_ids} and keeps the others. */
     record SetPortExternalIds(String name, SortedMap<String, String> externalIds) implements DatabaseChange {
-        /** Copies the map. */
         public SetPortExternalIds {
             externalIds = Collections.unmodifiableSortedMap(new TreeMap<>(externalIds));
         }
@@ -65,7 +62,6 @@ public sealed interface DatabaseChange {
 
     /** Removes entries from a port's {@code external_ids}. */
     record RemovePortExternalIds(String name, SortedSet<String> externalIds) implements DatabaseChange {
-        /** Copies the set. */
         public RemovePortExternalIds {
             externalIds = Collections.unmodifiableSortedSet(new TreeSet<>(externalIds));
         }

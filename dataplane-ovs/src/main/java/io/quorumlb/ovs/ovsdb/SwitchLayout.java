@@ -19,7 +19,6 @@ public record SwitchLayout(
         SortedMap<String, String> settings,
         SortedMap<String, String> externalIds,
         Optional<Bridge> bridge) {
-    /** Copies the maps. */
     public SwitchLayout {
         settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
         externalIds = Collections.unmodifiableSortedMap(new TreeMap<>(externalIds));
@@ -38,7 +37,6 @@ public record SwitchLayout(
             String failMode,
             SortedMap<String, String> externalIds,
             SortedMap<String, Port> ports) {
-        /** Copies the maps. */
         public Bridge {
             externalIds = Collections.unmodifiableSortedMap(new TreeMap<>(externalIds));
             ports = Collections.unmodifiableSortedMap(new TreeMap<>(ports));
@@ -54,7 +52,6 @@ public record SwitchLayout(
      * @param externalIds the port's {@code external_ids}
      */
     public record Port(String error, boolean attached, String mac, SortedMap<String, String> externalIds) {
-        /** Copies the map. */
         public Port {
             externalIds = Collections.unmodifiableSortedMap(new TreeMap<>(externalIds));
         }

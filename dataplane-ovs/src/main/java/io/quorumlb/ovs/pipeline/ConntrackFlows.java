@@ -132,7 +132,10 @@ final class ConntrackFlows {
         return new Action.SetField(Field.CT_MARK, bits, bits);
     }
 
-    /** Returns the action that takes the member from what is remembered. It comes before any of the tracker's: they clear the packet's mark. */
+    /**
+     * Returns the action that takes the member from what is remembered. It comes before any of the tracker's: they
+     * clear the packet's mark.
+     */
     static Action toRemembered() {
         return new Action.Move(Field.CT_MARK, 0, Field.REG2, 0, MEMBER_BITS);
     }
@@ -148,8 +151,8 @@ final class ConntrackFlows {
     }
 
     /**
-     * When Linux's table is full, as in a flood, it forgets connections that nobody has answered for the sake of each new one. So the
-     * second packet of each is shown to it from the other side, too.
+     * When Linux's table is full, as in a flood, it forgets connections that nobody has answered for the sake of each
+     * new one. So the second packet of each is shown to it from the other side, too.
      */
     private void answered() {
         List<Action> actions = new ArrayList<>(List.of(toRemembered()));

@@ -6,8 +6,8 @@ import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Match;
 
 /**
- * Rows that count the TCP connections which a member still has that gets no new ones: each once when it is heard, and once when its client
- * ends it. Nobody else knows their number without stopping the switch to read its whole tracker.
+ * Rows that count the TCP connections which a member still has that gets no new ones: each once when it is heard, and
+ * once when its client ends it. Nobody else knows their number without stopping the switch to read its whole tracker.
  */
 final class DrainCounterFlows {
     private static final int ENDED = 94;

@@ -13,13 +13,12 @@ import java.util.TreeSet;
 /**
  * The state of a pool's connection handover, from which its conntrack flows are built.
  *
- * @param previousOwners the previous owner of each moved slot, which keeps the existing connections; no owner for other slots.
- *     Empty while no slot has moved
+ * @param previousOwners the previous owner of each moved slot, which keeps the existing connections; no owner for other
+ *     slots. Empty while no slot has moved
  * @param lost members that are gone, whose connections are released
  * @param learning true while a UDP flow that conntrack does not know counts as older than the change
  */
 public record Handover(Optional<SlotTable> previousOwners, SortedSet<Integer> lost, boolean learning) {
-    /** Copies the set. */
     public Handover {
         lost = Collections.unmodifiableSortedSet(new TreeSet<>(lost));
     }

@@ -14,9 +14,10 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.List;
 
 /**
- * Table 12: connections keep their member while their slots change hands. The switch's connection tracker remembers those that begin
- * meanwhile, each with the member that had the slot then; one that it does not know is older, stays with the elder, and is remembered
- * so. Only slots that have changed hands come here, and those of pools that remember flows at all times.
+ * Table 12: connections keep their member while their slots change hands. The switch's connection tracker remembers
+ * those that begin meanwhile, each with the member that had the slot then; one that it does not know is older, stays
+ * with the elder, and is remembered so. Only slots that have changed hands come here, and those of pools that remember
+ * flows at all times.
  */
 final class HandoverFlows {
     private HandoverFlows() {}

@@ -6,7 +6,9 @@ import io.quorumlb.ovs.flow.Match;
 import java.util.ArrayList;
 import java.util.List;
 
-/** TCP connections keep their member while their slots change hands: what begins with a SYN is new, all else is older. */
+/**
+ * TCP connections keep their member while their slots change hands: what begins with a SYN is new, all else is older.
+ */
 final class HandoverOfTcp {
     static final int FIN = 0x01;
     private static final int SYN = 0x02;
@@ -50,9 +52,9 @@ final class HandoverOfTcp {
     }
 
     /**
-     * The tracker sees clients only, as replies may pass another node. It would forget a connection that nobody has answered after half a
-     * minute of silence, and keep one for long that only one side has ended. So it is shown the first acknowledgement and the end as if
-     * they came from the other side, and then once more as they came.
+     * The tracker sees clients only, as replies may pass another node. It would forget a connection that nobody has
+     * answered after half a minute of silence, and keep one for long that only one side has ended. So it is shown the
+     * first acknowledgement and the end as if they came from the other side, and then once more as they came.
      */
     private void bothSides() {
         // Also where the tracker is full: the packets after it are not known either, and must go the same way.
@@ -72,9 +74,9 @@ final class HandoverOfTcp {
     }
 
     /**
-     * Linux takes an acknowledgement for invalid if it has not seen the answer to the SYN. So it is shown the SYN as if the member had
-     * sent it; the client's first acknowledgement is the answer then, and begins the connection anew in the right direction. A SYN itself
-     * begins anew too: its port may have had a connection that went elsewhere.
+     * Linux takes an acknowledgement for invalid if it has not seen the answer to the SYN. So it is shown the SYN as if
+     * the member had sent it; the client's first acknowledgement is the answer then, and begins the connection anew in
+     * the right direction. A SYN itself begins anew too: its port may have had a connection that went elsewhere.
      */
     private void turnedRound() {
         rows.toMember(120, syn(), rows.fromOtherSide(rows.beginAnew(toOwner())).toArray(Action[]::new));

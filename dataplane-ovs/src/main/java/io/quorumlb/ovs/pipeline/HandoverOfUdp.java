@@ -6,8 +6,9 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import java.util.List;
 
 /**
- * Flows of UDP keep their member while their slots change hands. They have no first packet: for some seconds after a change each that
- * the tracker does not know counts as older, and from then on as new. A silent one is forgotten after a minute.
+ * Flows of UDP keep their member while their slots change hands. They have no first packet: for some seconds after a
+ * change each that the tracker does not know counts as older, and from then on as new. A silent one is forgotten after
+ * a minute.
  */
 final class HandoverOfUdp {
     private HandoverOfUdp() {}

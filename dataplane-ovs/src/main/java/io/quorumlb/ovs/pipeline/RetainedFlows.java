@@ -19,8 +19,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Selects the installed flows that stay in the switch although no intent produces them: those of pools and listeners whose flows
- * cannot be computed at present. The selection needs only the flows, so it also works after a restart of the controller.
+ * Selects the installed flows that stay in the switch although no intent produces them: those of pools and listeners
+ * whose flows cannot be computed at present. The selection needs only the flows, so it also works after a restart of
+ * the controller.
  *
  * @param pools ids of the pools that keep their flows
  * @param listeners the listeners that keep their flows
@@ -28,7 +29,6 @@ import java.util.TreeSet;
 public record RetainedFlows(SortedSet<Integer> pools, List<ServedListener> listeners) {
     public static final RetainedFlows NONE = new RetainedFlows(new TreeSet<>(), List.of());
 
-    /** Copies the collections. */
     public RetainedFlows {
         pools = Collections.unmodifiableSortedSet(new TreeSet<>(pools));
         listeners = List.copyOf(listeners);
@@ -44,8 +44,8 @@ public record RetainedFlows(SortedSet<Integer> pools, List<ServedListener> liste
     }
 
     /**
-     * Returns the desired flows and the retained ones. A desired flow replaces a retained flow with the same key, with one
-     * exception: a listener of a retained pool keeps its choice of slots, such as its fallback pool.
+     * Returns the desired flows and the retained ones. A desired flow replaces a retained flow with the same key, with
+     * one exception: a listener of a retained pool keeps its choice of slots, such as its fallback pool.
      */
     public List<Flow> merge(List<Flow> desired, Collection<Flow> installed) {
         if (isEmpty()) {

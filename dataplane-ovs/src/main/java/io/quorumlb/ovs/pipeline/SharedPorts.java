@@ -43,8 +43,8 @@ final class SharedPorts {
     }
 
     /**
-     * Returns how many older listeners lead to the same ports as this one: it is the first if that is 0. A reply belongs to the first, unless the
-     * switch remembers another one.
+     * Returns how many older listeners lead to the same ports as this one: it is the first if that is 0. A reply
+     * belongs to the first, unless the switch remembers another one.
      */
     int rank(ServedListener listener) {
         return Math.max(0, sharing(listener).indexOf(listener));

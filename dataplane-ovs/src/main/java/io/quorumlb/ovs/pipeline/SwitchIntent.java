@@ -44,7 +44,6 @@ public record SwitchIntent(
         SlotFunction slotFunction,
         DatapathType datapath,
         ConntrackZones zones) {
-    /** Copies the collections. */
     public SwitchIntent {
         routers = Collections.unmodifiableSortedSet(new TreeSet<>(routers));
         nextHops = Collections.unmodifiableSortedMap(new TreeMap<>(nextHops));
@@ -110,7 +109,6 @@ public record SwitchIntent(
      * @param addresses the node's local addresses of both families, including IPv6 link-local ones
      */
     public record Port(int number, int internal, MacAddress mac, SortedSet<IpAddress> addresses) {
-        /** Copies the set. */
         public Port {
             addresses = Collections.unmodifiableSortedSet(new TreeSet<>(addresses));
         }
@@ -124,7 +122,6 @@ public record SwitchIntent(
      *     through them
      */
     public record SegmentPort(Port port, SortedSet<IpAddress> gateways) {
-        /** Copies the set. */
         public SegmentPort {
             gateways = Collections.unmodifiableSortedSet(new TreeSet<>(gateways));
         }
@@ -198,7 +195,6 @@ public record SwitchIntent(
             Optional<SlotTable> failOpen,
             PoolStatus status,
             Optional<Handover> handover) {
-        /** Copies the list. */
         public ServedPool {
             members = List.copyOf(members);
         }

@@ -25,7 +25,6 @@ public record TrackedConnections(ConntrackZones zones, SortedMap<Integer, Long> 
 
     private static final Pattern ZONE = Pattern.compile("zone=(\\d{1,5}),limit=\\d{1,10},count=(\\d{1,10})");
 
-    /** Copies the map. */
     public TrackedConnections {
         byZone = Collections.unmodifiableSortedMap(new TreeMap<>(byZone));
     }

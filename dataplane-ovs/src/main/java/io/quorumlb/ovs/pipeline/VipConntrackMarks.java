@@ -38,8 +38,9 @@ final class VipConntrackMarks {
     }
 
     /**
-     * Returns the actions by which a node tells the others what a packet on its way to a member has asked: the packet as the member
-     * would send it, to everybody on the segment. No host takes a packet that is not for its own address. The packet stays so.
+     * Returns the actions by which a node tells the others what a packet on its way to a member has asked: the packet
+     * as the member would send it, to everybody on the segment. No host takes a packet that is not for its own address.
+     * The packet stays so.
      *
      * @param segment the member's
      * @param rank of the listener, in place of the time to live
@@ -57,7 +58,9 @@ final class VipConntrackMarks {
         return actions;
     }
 
-    /** Returns the actions that remember a SYN that looks as if the member had sent it; it is the client's again then. */
+    /**
+     * Returns the actions that remember a SYN that looks as if the member had sent it; it is the client's again then.
+     */
     List<Action> begun() {
         List<Action> actions = new ArrayList<>(Reversal.of(family, transport));
         actions.add(remember(zones.opening(), listener));
@@ -73,8 +76,8 @@ final class VipConntrackMarks {
     }
 
     /**
-     * Returns the same for the end of a connection. The tracker forgets soon what only one side was heard of, and late what only one side has
-     * ended: so it is shown each packet from both.
+     * Returns the same for the end of a connection. The tracker forgets soon what only one side was heard of, and late
+     * what only one side has ended: so it is shown each packet from both.
      */
     List<Action> bothSides() {
         List<Action> actions = new ArrayList<>();
@@ -85,7 +88,9 @@ final class VipConntrackMarks {
         return actions;
     }
 
-    /** Returns the same for a flow of UDP, whose packet stays the member's: seen from one side it is kept for longer. */
+    /**
+     * Returns the same for a flow of UDP, whose packet stays the member's: seen from one side it is kept for longer.
+     */
     List<Action> flow() {
         return List.of(new Action.ConntrackClear(), remember(zones.established(), listener));
     }

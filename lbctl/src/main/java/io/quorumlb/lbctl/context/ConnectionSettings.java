@@ -29,7 +29,6 @@ public record ConnectionSettings(SortedMap<String, String> values) {
     /** The keys whose values are file paths. */
     private static final List<String> FILES = List.of(TLS_CA, TLS_CERT, TLS_KEY, TOKEN_FILE);
 
-    /** Copies the map. */
     public ConnectionSettings {
         values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
     }

@@ -14,7 +14,6 @@ import java.util.TreeMap;
  * @param byName all contexts
  */
 public record Contexts(Optional<String> current, SortedMap<String, ConnectionSettings> byName) {
-    /** Copies the map. */
     public Contexts {
         byName = Collections.unmodifiableSortedMap(new TreeMap<>(byName));
     }

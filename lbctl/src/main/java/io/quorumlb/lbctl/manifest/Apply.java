@@ -134,7 +134,9 @@ public final class Apply implements SessionCommand {
         return exitCode;
     }
 
-    /** Includes pools whose members are unchanged: applying a held manifest a second time must not look like success. */
+    /**
+     * Includes pools whose members are unchanged: applying a held manifest a second time must not look like success.
+     */
     private static SortedSet<String> affectedPools(ApplyResponse response, Site site) {
         SortedSet<String> pools = ApplyView.affectedPools(response.getChangesList());
         site.getMembersList().forEach(member -> pools.add(member.getPool()));

@@ -68,7 +68,9 @@ final class ManifestOption {
         return Duration.ofMillis(5L * (site.getPoolsCount() + site.getMembersCount() + site.getListenersCount()));
     }
 
-    /** Returns the cluster's rejection with one line for each error, in the order of the file; other failures unchanged. */
+    /**
+     * Returns the cluster's rejection with one line for each error, in the order of the file; other failures unchanged.
+     */
     CommandFailure withLines(CommandFailure failure) {
         List<FieldError> errors = failure.rejection().map(Rejection::errors).orElse(List.of());
         Map<String, Integer> lines = errors.isEmpty()

@@ -20,8 +20,8 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * One kind of configuration object: its names, its list RPC and its table. The {@code list}, {@code show} and {@code set}
- * commands of that kind are built from it.
+ * One kind of configuration object: its names, its list RPC and its table. The {@code list}, {@code show} and {@code
+ * set} commands of that kind are built from it.
  *
  * @param <R> the response of the list RPC; it must have the fields {@code revision} and {@code next_page_token}
  * @param <T> the object

@@ -40,7 +40,10 @@ public enum ApplyView implements View<ApplyResponse> {
         response.getPoolsList().forEach(pool -> show(pool, page));
     }
 
-    /** Copies the fields that the responses of all multi-object writes share with {@code Apply}, so that they print alike. */
+    /**
+     * Copies the fields that the responses of all multi-object writes share with {@code Apply}, so that they print
+     * alike.
+     */
     public static ApplyResponse convert(Message response) {
         ApplyResponse.Builder result = ApplyResponse.newBuilder();
         for (FieldDescriptor field : ApplyResponse.getDescriptor().getFields()) {

@@ -11,7 +11,10 @@ import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The settings of a pool, shared by {@code pool create} and {@code pool set}. Omitted options leave their fields unchanged. */
+/**
+ * The settings of a pool, shared by {@code pool create} and {@code pool set}. Omitted options leave their fields
+ * unchanged.
+ */
 final class PoolOptions {
     @Option(
             names = "--min-eligible",

@@ -12,7 +12,6 @@ import java.util.List;
  * @param errors the rejected fields; at least one
  */
 public record Rejection(Status.Code code, String reason, List<FieldError> errors) {
-    /** Copies the list. */
     public Rejection {
         errors = List.copyOf(errors);
     }

@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Adapts the client library to a command: applies its time budget, prints failovers and warnings, and converts errors into {@link CommandFailure}s. */
+/**
+ * Adapts the client library to a command: applies its time budget, prints failovers and warnings, and converts errors
+ * into {@link CommandFailure}s.
+ */
 final class ClusterClient implements AutoCloseable {
     /** The minimum time per node for a poll, even after the budget: a node may itself wait 2 s for a peer. */
     private static final Duration POLL_MIN = Duration.ofSeconds(3);
@@ -74,7 +77,10 @@ final class ClusterClient implements AutoCloseable {
         return readWithin(each.multipliedBy(endpoints), call);
     }
 
-    /** Sends one read request of a polling loop. The last poll may exceed the budget, so that an expired wait is not reported as a node failure. */
+    /**
+     * Sends one read request of a polling loop. The last poll may exceed the budget, so that an expired wait is not
+     * reported as a node failure.
+     */
     <R> R poll(Function<ControlServiceBlockingStub, R> call) {
         Duration minimum = POLL_MIN.multipliedBy(endpoints);
         Duration limit = budget.remaining().compareTo(minimum) < 0 ? minimum : budget.remaining();

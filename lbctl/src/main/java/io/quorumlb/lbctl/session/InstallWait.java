@@ -38,7 +38,7 @@ final class InstallWait {
     }
 
     /**
-     * Waits like {@link #await(AwaitedProof)}, but prints no progress while a guard blocks the change.
+     * Waits like {@link #await(InstallTarget)}, but prints no progress while a guard blocks the change.
      *
      * @param held checks for such a guard and reports it
      */

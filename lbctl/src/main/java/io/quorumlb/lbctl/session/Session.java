@@ -99,7 +99,8 @@ public final class Session {
     }
 
     /**
-     * Reads objects, writes a change derived from them, prints the changed fields and reports any guard that holds them.
+     * Reads objects, writes a change derived from them, prints the changed fields and reports any guard that holds
+     * them.
      *
      * @param write builds the write from the read response
      */

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads committed changes in Raft log order, each exactly once, across failovers and outages. One thread at a time may poll. A watch holds no resources; closing its client ends a blocked poll.
+ * Reads committed changes in Raft log order, each exactly once, across failovers and outages. One thread at a time may
+ * poll. A watch holds no resources; closing its client ends a blocked poll.
  */
 public final class ChangeWatch {
     /** The longest wait that a node accepts. */
@@ -31,7 +32,10 @@ public final class ChangeWatch {
         this.index = afterIndex;
     }
 
-    /** Returns the Raft log index up to which all changes have been returned. {@link QuorumlbClient#watch(long)} resumes from it. */
+    /**
+     * Returns the Raft log index up to which all changes have been returned. {@link QuorumlbClient#watch(long)} resumes
+     * from it.
+     */
     public long index() {
         return index;
     }

@@ -37,7 +37,8 @@ public final class ClientBuilder {
     }
 
     /**
-     * Sets the PEM file with the CA certificates that verify the nodes. Endpoints without a scheme then use TLS. By default, {@code https://} endpoints are verified with the JDK's trust store.
+     * Sets the PEM file with the CA certificates that verify the nodes. Endpoints without a scheme then use TLS. By
+     * default, {@code https://} endpoints are verified with the JDK's trust store.
      */
     public ClientBuilder caCertificates(Path file) {
         ca = Optional.of(file);
@@ -79,7 +80,8 @@ public final class ClientBuilder {
     }
 
     /**
-     * Sets the time for one request, including all retries. The default is 30 s. The time for which a request tells a node to wait ({@code WaitForGeneration}, {@code ListChanges}) is added.
+     * Sets the time for one request, including all retries. The default is 30 s. The time for which a request tells a
+     * node to wait ({@code WaitForGeneration}, {@code ListChanges}) is added.
      *
      * @throws IllegalArgumentException if it is not positive
      */
@@ -104,7 +106,10 @@ public final class ClientBuilder {
         return this;
     }
 
-    /** Sets a listener for each failed attempt that the client retries. It runs on the requesting thread and must not throw. */
+    /**
+     * Sets a listener for each failed attempt that the client retries. It runs on the requesting thread and must not
+     * throw.
+     */
     public ClientBuilder onRetry(Consumer<EndpointFailure> retryListener) {
         listener = retryListener;
         return this;

@@ -28,7 +28,9 @@ final class Failover implements AutoCloseable {
     private static final long BACKOFF_STEP_MILLIS = 100;
     private static final long BACKOFF_MAX_MILLIS = 2_000;
 
-    /** Errors that a node returns without looking up the request ID, so they reveal nothing about an earlier attempt. */
+    /**
+     * Errors that a node returns without looking up the request ID, so they reveal nothing about an earlier attempt.
+     */
     private static final Set<Status.Code> BEFORE_LOOKUP = EnumSet.of(
             Status.Code.UNAUTHENTICATED,
             Status.Code.PERMISSION_DENIED,

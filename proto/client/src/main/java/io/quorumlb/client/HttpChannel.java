@@ -15,9 +15,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts the generated blocking stubs to the nodes' HTTP API. gRPC's own transport takes longer to load than a whole lbctl command should take, and would add Netty to every application.
+ * Adapts the generated blocking stubs to the nodes' HTTP API. gRPC's own transport takes longer to load than a whole
+ * lbctl command should take, and would add Netty to every application.
  *
- * <p>A call runs inside {@link ClientCall#halfClose}. The stubs rethrow its runtime exceptions unchanged, so callers get a {@link QuorumlbException}.
+ * <p>A call runs inside {@link ClientCall#halfClose}. The stubs rethrow its runtime exceptions unchanged, so callers
+ * get a {@link QuorumlbException}.
  */
 final class HttpChannel extends Channel {
     private final Failover failover;

@@ -16,9 +16,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A keep-alive connection to one node's HTTP API port. Requests and responses are binary protobuf. Only {@link #abort} may be called concurrently.
+ * A keep-alive connection to one node's HTTP API port. Requests and responses are binary protobuf. Only {@link #abort}
+ * may be called concurrently.
  *
- * <p>The request body is sent only after the node accepts the headers ({@code Expect: 100-continue}). A frozen node's kernel still accepts the TCP connection, but the node never receives the body and so cannot execute the request when it resumes. The body is always chunked, because the node would not wait for a body of length zero.
+ * <p>The request body is sent only after the node accepts the headers ({@code Expect: 100-continue}). A frozen node's
+ * kernel still accepts the TCP connection, but the node never receives the body and so cannot execute the request when
+ * it resumes. The body is always chunked, because the node would not wait for a body of length zero.
  */
 final class HttpConnection implements AutoCloseable {
     /** Only a node's HTTP API responds with this media type. */

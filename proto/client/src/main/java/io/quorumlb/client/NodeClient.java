@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The addresses and pooled connections of one endpoint. Each address of a host name may be a different node. Thread-safe. */
+/**
+ * The addresses and pooled connections of one endpoint. Each address of a host name may be a different node.
+ * Thread-safe.
+ */
 final class NodeClient implements AutoCloseable {
     /** A node accepts 64 connections from one address. */
     private static final int IDLE_MAX = 8;
@@ -80,7 +83,10 @@ final class NodeClient implements AutoCloseable {
         addresses = rotated(addresses, 1);
     }
 
-    /** Looks the host up for every request, because a long-lived client must follow DNS changes. The JDK caches the result. */
+    /**
+     * Looks the host up for every request, because a long-lived client must follow DNS changes. The JDK caches the
+     * result.
+     */
     private List<SocketAddress> resolve() {
         List<SocketAddress> known = addresses;
         List<SocketAddress> found = new ArrayList<>();

@@ -65,7 +65,9 @@ public final class RejectedException extends QuorumlbException {
         return info.getReason();
     }
 
-    /** Returns the metadata of the {@code google.rpc.ErrorInfo}, such as {@code field}, {@code value} and {@code limit}. */
+    /**
+     * Returns the metadata of the {@code google.rpc.ErrorInfo}, such as {@code field}, {@code value} and {@code limit}.
+     */
     public Map<String, String> metadata() {
         return info.getMetadataMap();
     }
@@ -80,7 +82,9 @@ public final class RejectedException extends QuorumlbException {
         return code == Status.Code.ABORTED;
     }
 
-    /** Returns why the configured client certificate was not presented, if the code is UNAUTHENTICATED for that reason. */
+    /**
+     * Returns why the configured client certificate was not presented, if the code is UNAUTHENTICATED for that reason.
+     */
     public Optional<String> certificateProblem() {
         return certificateProblem;
     }

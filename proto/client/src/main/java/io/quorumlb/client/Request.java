@@ -22,7 +22,10 @@ import java.util.UUID;
 record Request(String method, ByteString body, Optional<String> requestId, Duration serverWait) {
     private static final Duration GENERATION_WAIT_DEFAULT = Duration.ofSeconds(10);
 
-    /** Serializes a message. A message with {@link WriteOptions} is a write unless it is a dry run; it gets a request ID if it has none. */
+    /**
+     * Serializes a message. A message with {@link WriteOptions} is a write unless it is a dry run; it gets a request ID
+     * if it has none.
+     */
     static Request of(MethodDescriptor<?, ?> method, Message message) {
         FieldDescriptor field = message.getDescriptorForType().findFieldByName("options");
         if (field == null || !(message.getField(field) instanceof WriteOptions options) || isDryRun(message)) {

@@ -24,7 +24,10 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Performs TLS handshakes, and reloads the PEM files when they change. Plain-text clients never load this class. Thread-safe. */
+/**
+ * Performs TLS handshakes, and reloads the PEM files when they change. Plain-text clients never load this class.
+ * Thread-safe.
+ */
 final class TlsDialer {
 
     private final Optional<Path> ca;
@@ -44,7 +47,8 @@ final class TlsDialer {
     }
 
     /**
-     * Reads the files if they have changed. After the first success, unusable files leave the previous content in effect, because they may be in the middle of a rotation.
+     * Reads the files if they have changed. After the first success, unusable files leave the previous content in
+     * effect, because they may be in the middle of a rotation.
      *
      * @throws CredentialsException if the files have never been usable
      */
@@ -109,7 +113,8 @@ final class TlsDialer {
     }
 
     /**
-     * Starts TLS on a connected socket and verifies the node's certificate and host name. Requires a prior {@link #load}.
+     * Starts TLS on a connected socket and verifies the node's certificate and host name. Requires a prior {@link
+     * #load}.
      *
      * @throws TlsFailure if the handshake fails
      */

@@ -3,7 +3,8 @@ package io.quorumlb.client;
 import java.util.List;
 
 /**
- * A write may or may not be committed. To find out, send the same request with {@link #requestId} in its {@code options} within ten minutes of the first attempt: the cluster applies it at most once and returns the first response.
+ * A write may or may not be committed. To find out, send the same request with {@link #requestId} in its {@code
+ * options} within ten minutes of the first attempt: the cluster applies it at most once and returns the first response.
  */
 public final class UnknownOutcomeException extends QuorumlbException {
     private static final long serialVersionUID = 1L;

@@ -32,7 +32,6 @@ record Fault(Kind kind, String name, SortedSet<NodeId> seenBy) {
         }
     }
 
-    /** Copies the set. */
     Fault {
         seenBy = Collections.unmodifiableSortedSet(new TreeSet<>(seenBy));
     }

@@ -15,7 +15,6 @@ public sealed interface Verdict {
      * @param path the matched flows
      */
     record Sent(List<Departure> departures, List<FlowKey> path) implements Verdict {
-        /** Copies the lists. */
         public Sent {
             departures = List.copyOf(departures);
             path = List.copyOf(path);
@@ -35,7 +34,6 @@ public sealed interface Verdict {
      * @param path the matched flows
      */
     record Dropped(int table, Cause cause, List<FlowKey> path) implements Verdict {
-        /** Copies the list. */
         public Dropped {
             path = List.copyOf(path);
         }

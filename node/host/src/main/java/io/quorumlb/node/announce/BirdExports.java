@@ -48,7 +48,9 @@ public final class BirdExports {
         includes.forEach((family, include) -> families.add(new BirdRoutes(family, new AtomicTextFile(include))));
     }
 
-    /** Returns the routes of the static protocols and those that are exported. Blocks for up to 2 s; changes nothing. */
+    /**
+     * Returns the routes of the static protocols and those that are exported. Blocks for up to 2 s; changes nothing.
+     */
     public RouteExports read() {
         try (BirdSession bird = BirdSession.open(socket, TIMEOUT)) {
             return read(bird);

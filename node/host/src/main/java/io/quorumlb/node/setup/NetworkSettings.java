@@ -23,7 +23,6 @@ public record NetworkSettings(
         PortType portType,
         List<NetworkLink> links,
         IpAddress control) {
-    /** Copies the list. */
     public NetworkSettings {
         links = List.copyOf(links);
     }

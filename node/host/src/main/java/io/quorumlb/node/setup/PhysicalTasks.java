@@ -74,7 +74,10 @@ final class PhysicalTasks {
         LinkSettings.setUp(name, true);
     }
 
-    /** Returns the active offloads, except those that are fixed on: the node can start with these, and doctor reports them. */
+    /**
+     * Returns the active offloads, except those that are fixed on: the node can start with these, and doctor reports
+     * them.
+     */
     static List<Offload> activeOffloads(String name) throws LinuxException {
         List<Offload> found = new ArrayList<>();
         if (Offload.TX_CHECKSUMS.on(name)) {

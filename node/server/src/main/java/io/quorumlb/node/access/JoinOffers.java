@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Encrypted credentials for hosts that are about to join. An offer is served once. It expires after {@link #LIFETIME}, or
- * when its node joins, is removed or is replaced. Thread-safe.
+ * Encrypted credentials for hosts that are about to join. An offer is served once. It expires after {@link #LIFETIME},
+ * or when its node joins, is removed or is replaced. Thread-safe.
  */
 public final class JoinOffers {
     /** The lifetime of an offer. */
@@ -48,7 +48,9 @@ public final class JoinOffers {
         this.nanoTime = nanoTime;
     }
 
-    /** Sets the HTTP port that serves the offers, the source of the committed nodes and the receiver of audit records. */
+    /**
+     * Sets the HTTP port that serves the offers, the source of the committed nodes and the receiver of audit records.
+     */
     public synchronized void servedAt(int port, Supplier<Map<NodeId, ClusterNode>> nodes, Consumer<AuditRecord> audit) {
         this.nodes = nodes;
         this.port = port;

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The in-memory audit of rejected calls and failed writes: the latest {@value #COUNT_MAX} distinct records. Repeats by
- * one caller increment a count. A caller has at most {@value #PER_CALLER_MAX} records, so a noisy caller evicts only its
- * own. Unauthenticated callers are distinguished by address. Thread-safe.
+ * one caller increment a count. A caller has at most {@value #PER_CALLER_MAX} records, so a noisy caller evicts only
+ * its own. Unauthenticated callers are distinguished by address. Thread-safe.
  */
 final class RejectedCalls {
     /** The most records. */

@@ -21,7 +21,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Builds and writes a node's first configuration from flags, prompts and the host's defaults, for {@code init} and {@code join}. */
+/**
+ * Builds and writes a node's first configuration from flags, prompts and the host's defaults, for {@code init} and
+ * {@code join}.
+ */
 final class ConfigurationWizard {
 
     private static final int EXAMPLE_BYTES_MAX = 64 << 10;

@@ -41,7 +41,9 @@ enum InitFlag {
         this.remark = remark;
     }
 
-    /** Adds all flags to a command. They take plain strings, so that the wizard can report all invalid values at once. */
+    /**
+     * Adds all flags to a command. They take plain strings, so that the wizard can report all invalid values at once.
+     */
     static void addOptions(CommandSpec command, Set<InitFlag> hidden) {
         for (InitFlag flag : values()) {
             command.addOption(OptionSpec.builder(flag.flag)

@@ -20,7 +20,9 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * A field of node.yaml. The constants below are the only description of the file: validation, defaults, the file that {@code lbnode init} writes and the reference all follow from them. {@link ConfigurationReader} adds the checks that span several fields.
+ * A field of node.yaml. The constants below are the only description of the file: validation, defaults, the file that
+ * {@code lbnode init} writes and the reference all follow from them. {@link ConfigurationReader} adds the checks that
+ * span several fields.
  *
  * @param path the path in the file; {@code []} stands for a list entry, {@code *} for a name that the operator chooses
  * @param example the default if there is one, else the value that {@code lbnode init} writes, else an example

@@ -12,11 +12,15 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Recognizes the last calls of a removed node. It keeps calling until it learns of its removal, and rejecting those calls is part of
- * a normal removal. A former node that still calls after {@link #GRACE} is reported like any other rejected peer. Thread-safe.
+ * Recognizes the last calls of a removed node. It keeps calling until it learns of its removal, and rejecting those
+ * calls is part of a normal removal. A former node that still calls after {@link #GRACE} is reported like any other
+ * rejected peer. Thread-safe.
  */
 public final class FormerNodes {
-    /** Counted from the first rejected call, because a node that was down learns of its removal only when it starts again. */
+    /**
+     * Counted from the first rejected call, because a node that was down learns of its removal only when it starts
+     * again.
+     */
     static final Duration GRACE = Duration.ofSeconds(30);
 
     private final Set<String> former = new TreeSet<>();

@@ -17,7 +17,6 @@ import java.util.TreeMap;
  */
 public record PeerCounters(
         SortedMap<PeerRejectionReason, Long> rejected, long dropped, long sent, long sentBytes, long received) {
-    /** Copies the map. */
     public PeerCounters {
         rejected = Collections.unmodifiableSortedMap(new TreeMap<>(rejected));
     }

@@ -7,7 +7,6 @@ import java.util.List;
 public sealed interface PeerRejectedCalls {
     /** The peer's records, in no particular order. */
     record Reported(List<AuditRecord> records) implements PeerRejectedCalls {
-        /** Copies the list. */
         public Reported {
             records = List.copyOf(records);
         }

@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Recognises the certificate of a host that {@code node replace} has superseded: it has the node's ID but another host's address.
- * Only nodes with an enrollment are checked, so certificates that worked in earlier releases keep working.
+ * Recognises the certificate of a host that {@code node replace} has superseded: it has the node's ID but another
+ * host's address. Only nodes with an enrollment are checked, so certificates that worked in earlier releases keep
+ * working.
  */
 public final class ReplacedHosts {
     private static final Integer IP_ADDRESS = 7;
@@ -19,7 +20,8 @@ public final class ReplacedHosts {
     private ReplacedHosts() {}
 
     /**
-     * Returns why a node's certificate is rejected; empty if it lists the committed address, or no address besides loopback.
+     * Returns why a node's certificate is rejected; empty if it lists the committed address, or no address besides
+     * loopback.
      *
      * @param nodes the committed nodes
      */

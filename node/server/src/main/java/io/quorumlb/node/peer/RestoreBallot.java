@@ -46,7 +46,9 @@ final class RestoreBallot {
                 .build();
     }
 
-    /** Votes if possible, given the other nodes' responses, and returns the chosen identity; empty while there is none. */
+    /**
+     * Votes if possible, given the other nodes' responses, and returns the chosen identity; empty while there is none.
+     */
     Optional<String> count(SortedMap<NodeId, GetMembershipResponse> responses) {
         List<Map.Entry<NodeId, GetMembershipResponse>> waiting = responses.entrySet().stream()
                 .filter(peer -> peer.getValue().getPendingRestore().equals(backup))

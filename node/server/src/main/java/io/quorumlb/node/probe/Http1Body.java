@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the body of an HTTP/1 response as leniently as curl. Netty's decoder guards proxies against request smuggling, so it
- * rejects bare line feeds and repeated or malformed headers. The stream limits the size.
+ * Reads the body of an HTTP/1 response as leniently as curl. Netty's decoder guards proxies against request smuggling,
+ * so it rejects bare line feeds and repeated or malformed headers. The stream limits the size.
  */
 final class Http1Body {
     private static final int BUFFER = 8 * 1024;

@@ -15,8 +15,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.StandardConstants;
 
 /**
- * The name that a probe sends as SNI and expects in the certificate. The JDK's own classes for both reject names that DNS,
- * curl and OpenSSL accept, such as those with an underscore.
+ * The name that a probe sends as SNI and expects in the certificate. The JDK's own classes for both reject names that
+ * DNS, curl and OpenSSL accept, such as those with an underscore.
  */
 final class ServerName extends SNIServerName {
     private static final int DNS_NAME = 2;
@@ -44,7 +44,9 @@ final class ServerName extends SNIServerName {
         return new String(getEncoded(), StandardCharsets.US_ASCII);
     }
 
-    /** Returns true if the certificate is for this name (RFC 6125, 6.4). The common name counts only without DNS names. */
+    /**
+     * Returns true if the certificate is for this name (RFC 6125, 6.4). The common name counts only without DNS names.
+     */
     boolean matches(X509Certificate certificate) throws CertificateParsingException {
         List<String> names = dnsNames(certificate);
         return (names.isEmpty() ? commonName(certificate).stream() : names.stream())

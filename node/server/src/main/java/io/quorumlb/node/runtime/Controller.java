@@ -51,7 +51,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The components that every controller has: the inbox, the published state, the endpoints, the metrics and the loop. {@link Node} connects them to a real Raft log, switch and network; dev mode connects them to simulated ones.
+ * The components that every controller has: the inbox, the published state, the endpoints, the metrics and the loop.
+ * {@link Node} connects them to a real Raft log, switch and network; dev mode connects them to simulated ones.
  */
 public final class Controller {
     private final NodeSettings settings;

@@ -70,7 +70,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects a {@link Controller} to this host's Raft log, switch, network and BIRD, and runs it on the calling thread. */
+/**
+ * Connects a {@link Controller} to this host's Raft log, switch, network and BIRD, and runs it on the calling thread.
+ */
 public final class Node {
     private static final Logger LOG = LoggerFactory.getLogger("node");
     private static final Duration DATABASE_SILENCE_MAX = Duration.ofSeconds(10);

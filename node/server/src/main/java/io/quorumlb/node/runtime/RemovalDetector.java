@@ -94,8 +94,8 @@ final class RemovalDetector implements AutoCloseable {
     }
 
     /**
-     * Returns why the node must discard its Raft log according to its own state; empty if it need not. A node that has not caught
-     * up cannot tell: while joining it replays entries from before its admission.
+     * Returns why the node must discard its Raft log according to its own state; empty if it need not. A node that has
+     * not caught up cannot tell: while joining it replays entries from before its admission.
      */
     static Optional<String> removalReason(NodeState state) {
         SortedMap<NodeId, ClusterNode> nodes = state.cluster().nodes().members();

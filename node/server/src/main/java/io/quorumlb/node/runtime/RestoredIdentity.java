@@ -8,7 +8,9 @@ import io.quorumlb.node.peer.RestoreRendezvous;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Gives a restored cluster its own identity at the first start, so that no Raft log of an earlier restore can join it. */
+/**
+ * Gives a restored cluster its own identity at the first start, so that no Raft log of an earlier restore can join it.
+ */
 final class RestoredIdentity {
     private RestoredIdentity() {}
 

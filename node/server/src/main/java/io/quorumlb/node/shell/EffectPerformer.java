@@ -47,8 +47,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Performs the core's effects on virtual threads and delivers their results as events. An effect that throws or is dropped still
- * gets its result event, and affects no other effect.
+ * Performs the core's effects on virtual threads and delivers their results as events. An effect that throws or is
+ * dropped still gets its result event, and affects no other effect.
  */
 public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("node");

@@ -35,7 +35,6 @@ public final class ChangeJournal {
      */
     public record Entry(
             long index, long revision, List<ClusterChange> changes, long appliedMillis, Optional<WriteRecord> write) {
-        /** Copies the list. */
         public Entry {
             changes = List.copyOf(changes);
         }
@@ -51,7 +50,6 @@ public final class ChangeJournal {
      * @param since the index before the oldest retained entry
      */
     public record Page(List<Entry> entries, long index, long revision, boolean complete, long since) {
-        /** Copies the list. */
         public Page {
             entries = List.copyOf(entries);
         }

@@ -13,7 +13,10 @@ public final class ManifestException extends RuntimeException {
         this.errors = List.copyOf(errors);
     }
 
-    /** Returns the errors in file order, each as {@code NAME:LINE: PATH: MESSAGE}. After 100 errors, a last entry reports the truncation. */
+    /**
+     * Returns the errors in file order, each as {@code NAME:LINE: PATH: MESSAGE}. After 100 errors, a last entry
+     * reports the truncation.
+     */
     public List<String> errors() {
         return errors;
     }

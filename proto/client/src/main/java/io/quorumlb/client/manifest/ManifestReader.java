@@ -336,7 +336,9 @@ public final class ManifestReader {
         }
     }
 
-    /** Reports a list or mapping in place of a single value: unquoted, an address such as [fd00::1]:80 starts a list. */
+    /**
+     * Reports a list or mapping in place of a single value: unquoted, an address such as [fd00::1]:80 starts a list.
+     */
     private void rejectCollection(YamlNode value, String path) {
         if (errors.isFull()) {
             return;

@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Generates the JSON Schema of a manifest, for editors. It uses the same {@link ManifestKey}s as {@link ManifestReader}.
+ * Generates the JSON Schema of a manifest, for editors. It uses the same {@link ManifestKey}s as {@link
+ * ManifestReader}.
  */
 public final class ManifestSchema {
     private static final long UINT32_MAX = 0xffff_ffffL;
@@ -72,7 +73,9 @@ public final class ManifestSchema {
                 """.formatted(site, definitions);
     }
 
-    /** Returns the keywords of an object's schema. Editors complete the camel-case names; the other cases refer to them. */
+    /**
+     * Returns the keywords of an object's schema. Editors complete the camel-case names; the other cases refer to them.
+     */
     private String body(Descriptor message, String indent) {
         boolean root = message.equals(Site.getDescriptor());
         String self = root ? "#" : "#/$defs/" + message.getName();

@@ -14,8 +14,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Finds the pools and listeners for which the pipeline throws, by bisection. It needs no knowledge of the pipeline, so it finds
- * any defect. Of two objects that conflict, the one with the lower id stays: that is the older one, and the same on every node.
+ * Finds the pools and listeners for which the pipeline throws, by bisection. It needs no knowledge of the pipeline, so
+ * it finds any defect. Of two objects that conflict, the one with the lower id stays: that is the older one, and the
+ * same on every node.
  *
  * <p>Each faulty object among n costs about 2 log n flow computations.
  */

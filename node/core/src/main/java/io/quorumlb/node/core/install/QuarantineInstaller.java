@@ -21,8 +21,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Installs as much of an intent as can be computed. A pool or listener whose flows cannot be computed keeps its installed flows and
- * is reported; all others are installed as usual. It is tried again whenever its inputs change.
+ * Installs as much of an intent as can be computed. A pool or listener whose flows cannot be computed keeps its
+ * installed flows and is reported; all others are installed as usual. It is tried again whenever its inputs change.
  */
 final class QuarantineInstaller {
     private QuarantineInstaller() {}
@@ -92,7 +92,10 @@ final class QuarantineInstaller {
         return rest;
     }
 
-    /** Returns the pools that have a generation but are not in the intent. A pool without a generation has no flows to keep. */
+    /**
+     * Returns the pools that have a generation but are not in the intent. A pool without a generation has no flows to
+     * keep.
+     */
     private static SortedSet<Integer> uninstalledPools(ClusterState cluster, SwitchIntent intent) {
         SortedSet<Integer> pools = new TreeSet<>(cluster.model().pools().keySet());
         intent.pools().forEach(pool -> pools.remove(pool.id()));

@@ -22,10 +22,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The leader takes a handover of connections to its end, by generations with the same table. After {@link #LEARNING} every node remembers
- * the older connections that it has, after {@link #LEARNING_OF_UDP} those of UDP; from then on one that it does not know is new or another
- * node's, and goes with its slot. That is so at once when a node falls silent or is taken out of traffic: its connections are about to come to the others. It is over
- * when no node has heard one of the older ones for long, or a day later, when the switches' trackers forget those that are silent.
+ * The leader takes a handover of connections to its end, by generations with the same table. After {@link #LEARNING}
+ * every node remembers the older connections that it has, after {@link #LEARNING_OF_UDP} those of UDP; from then on one
+ * that it does not know is new or another node's, and goes with its slot. That is so at once when a node falls silent
+ * or is taken out of traffic: its connections are about to come to the others. It is over when no node has heard one of
+ * the older ones for long, or a day later, when the switches' trackers forget those that are silent.
  */
 public final class HandoverEnds {
     private static final Duration LEARNING = Duration.ofMinutes(5);

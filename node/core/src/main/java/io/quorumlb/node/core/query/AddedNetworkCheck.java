@@ -6,9 +6,9 @@ import io.quorumlb.node.core.state.NodeState;
 import java.util.Optional;
 
 /**
- * Guards against adding an address family to a segment before the nodes are ready for it. A node without an address in one of its
- * segments' networks withdraws all its VIPs of that family, whatever pools they belong to. Only the local node is known here, which
- * ensures that not all nodes withdraw.
+ * Guards against adding an address family to a segment before the nodes are ready for it. A node without an address in
+ * one of its segments' networks withdraws all its VIPs of that family, whatever pools they belong to. Only the local
+ * node is known here, which ensures that not all nodes withdraw.
  */
 public final class AddedNetworkCheck {
     private AddedNetworkCheck() {}

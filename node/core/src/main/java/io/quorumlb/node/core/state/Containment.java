@@ -7,10 +7,11 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Keeps an exception in one part of a step from stopping the controller. All nodes compute from the same committed state, so an
- * exception that stopped one would stop them all, and again after each restart.
+ * Keeps an exception in one part of a step from stopping the controller. All nodes compute from the same committed
+ * state, so an exception that stopped one would stop them all, and again after each restart.
  *
- * <p>The failed part is rolled back: it changes no state and emits no effect. The step records a {@link Defect} and continues.
+ * <p>The failed part is rolled back: it changes no state and emits no effect. The step records a {@link Defect} and
+ * continues.
  */
 public final class Containment {
     private Containment() {}

@@ -10,8 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The tasks that threw an exception recently. A failed task is retried, so a lasting defect stays in this list, and a single
- * failure stays long enough for an alert to see it.
+ * The tasks that threw an exception recently. A failed task is retried, so a lasting defect stays in this list, and a
+ * single failure stays long enough for an alert to see it.
  *
  * @param byTask the last failure of each task and object
  */

@@ -202,7 +202,10 @@ public final class StepContext {
         return new Checkpoint(state(), effects.size());
     }
 
-    /** Reverts state and effects to a checkpoint. Recorded defects stay, and so do proposal markers, which expire by themselves. */
+    /**
+     * Reverts state and effects to a checkpoint. Recorded defects stay, and so do proposal markers, which expire by
+     * themselves.
+     */
     public void rollBack(Checkpoint checkpoint) {
         load(checkpoint.state());
         effects.subList(checkpoint.effects(), effects.size()).clear();

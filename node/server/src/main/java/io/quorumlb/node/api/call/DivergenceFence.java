@@ -11,7 +11,10 @@ import io.quorumlb.node.state.StateWatch;
 import java.util.Objects;
 import java.util.Set;
 
-/** Rejects API calls with UNAVAILABLE while this node's committed state differs from the majority's, so that clients try another node. */
+/**
+ * Rejects API calls with UNAVAILABLE while this node's committed state differs from the majority's, so that clients try
+ * another node.
+ */
 public final class DivergenceFence implements ServerInterceptor {
     /** The calls that an operator needs to diagnose the node. */
     private static final Set<String> ALLOWED =

@@ -87,7 +87,8 @@ public final class ProbeSecrets {
     }
 
     /**
-     * Returns a monitor in which each mask is replaced by the value that the pool's current monitor has for that header.
+     * Returns a monitor in which each mask is replaced by the value that the pool's current monitor has for that
+     * header.
      *
      * @param field path of the monitor in the request
      * @throws io.grpc.StatusRuntimeException INVALID_ARGUMENT if there is no such value

@@ -13,8 +13,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Keeps reads from returning less than this node has already reported. The Raft log acknowledges a write and notifies watchers before the
- * node's loop publishes the new state, and a follower acknowledges a write before it has applied it. Thread-safe.
+ * Keeps reads from returning less than this node has already reported. The Raft log acknowledges a write and notifies
+ * watchers before the node's loop publishes the new state, and a follower acknowledges a write before it has applied
+ * it. Thread-safe.
  */
 public final class ReadConsistency {
     private static final Duration APPLY_MAX = Duration.ofSeconds(1);
@@ -32,7 +33,10 @@ public final class ReadConsistency {
     /** The highest revision that a write was acknowledged with. */
     private long revision;
 
-    /** Writes acknowledged with that revision but not yet visible, with the time. Node operations create no revision of their own. */
+    /**
+     * Writes acknowledged with that revision but not yet visible, with the time. Node operations create no revision of
+     * their own.
+     */
     private final Map<RequestId, Long> pending = new HashMap<>();
 
     /**
@@ -64,7 +68,8 @@ public final class ReadConsistency {
     }
 
     /**
-     * Returns once the published state has every write that this node acknowledged and every entry that its Raft log applied.
+     * Returns once the published state has every write that this node acknowledged and every entry that its Raft log
+     * applied.
      *
      * @throws io.grpc.StatusRuntimeException UNAVAILABLE after a second, or after five if the node has a leader
      */

@@ -186,7 +186,9 @@ final class ApplyErrors {
         }
     }
 
-    /** Keeps references to a removed object from being reported: a pool gets a stand-in, other users are removed too. */
+    /**
+     * Keeps references to a removed object from being reported: a pool gets a stand-in, other users are removed too.
+     */
     private void replace(Message removed) {
         List<Member> members = new ArrayList<>(remaining.getMembersList());
         List<Listener> listeners = new ArrayList<>(remaining.getListenersList());

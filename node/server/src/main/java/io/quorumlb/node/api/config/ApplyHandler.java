@@ -74,7 +74,10 @@ final class ApplyHandler {
         }
     }
 
-    /** An existing object that the selector does not match belongs to another team, whatever labels the manifest gives it. */
+    /**
+     * An existing object that the selector does not match belongs to another team, whatever labels the manifest gives
+     * it.
+     */
     private static void requireExistingMatch(
             ManifestPlan.Changes plan, Model model, LabelSelector selector, String text) {
         if (selector.equals(LabelSelector.ALL)) {

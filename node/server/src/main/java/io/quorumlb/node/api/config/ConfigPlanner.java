@@ -18,9 +18,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Plans the writes that are derived from the current configuration. A handler derives a command from this node's applied state
- * and simulates it. The proposal is conditional on that revision, and the write is planned again if the revision has
- * moved on. An empty command is proposed too, because only the Raft log can confirm that this node's state is current.
+ * Plans the writes that are derived from the current configuration. A handler derives a command from this node's
+ * applied state and simulates it. The proposal is conditional on that revision, and the write is planned again if the
+ * revision has moved on. An empty command is proposed too, because only the Raft log can confirm that this node's state
+ * is current.
  */
 public final class ConfigPlanner {
     private static final Duration CATCH_UP_MAX = Duration.ofSeconds(1);

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Finds all invalid fields of one object. The model's constructors stop at the first error, so the fields are copied into
- * a valid sample, one group of interdependent fields at a time; a group that makes the sample invalid is wrong.
+ * Finds all invalid fields of one object. The model's constructors stop at the first error, so the fields are copied
+ * into a valid sample, one group of interdependent fields at a time; a group that makes the sample invalid is wrong.
  */
 final class FieldChecks {
     private static final int INTERVAL_MAX_MILLIS = 3_600_000;
@@ -30,7 +30,10 @@ final class FieldChecks {
 
     private FieldChecks() {}
 
-    /** Returns the error message of each invalid field by its path inside the object; empty if none is invalid by itself. */
+    /**
+     * Returns the error message of each invalid field by its path inside the object; empty if none is invalid by
+     * itself.
+     */
     static Map<String, String> of(Message object) {
         return switch (object) {
             case Segment segment ->

@@ -12,9 +12,9 @@ import io.quorumlb.proto.v1.ControlServiceGrpc;
 import java.util.stream.Stream;
 
 /**
- * Publishes the google.rpc error types through server reflection, so that clients such as grpcurl can decode error details.
- * Reflection serves the files of all services and their imports. An import in control.proto would force every client to
- * obtain these files, so the service gets a synthetic file that imports both.
+ * Publishes the google.rpc error types through server reflection, so that clients such as grpcurl can decode error
+ * details. Reflection serves the files of all services and their imports. An import in control.proto would force every
+ * client to obtain these files, so the service gets a synthetic file that imports both.
  */
 public final class ErrorDetailSchema {
     private ErrorDetailSchema() {}

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The validated {@code update_mask} of a request. A path names an updatable field, one field of it if it is a message, or one key of
- * it if it is a map.
+ * The validated {@code update_mask} of a request. A path names an updatable field, one field of it if it is a message,
+ * or one key of it if it is a map.
  */
 public final class UpdateMask {
     private static final String FIELD = "update_mask";
@@ -72,7 +72,10 @@ public final class UpdateMask {
                 .toList());
     }
 
-    /** Copies the masked values of the request into the object's current message, and clears those that the request leaves unset. */
+    /**
+     * Copies the masked values of the request into the object's current message, and clears those that the request
+     * leaves unset.
+     */
     public void mergeInto(Message.Builder current) {
         List<String> fieldPaths = paths.stream().filter(path -> !isMapKey(path)).toList();
         FieldMaskUtil.merge(FieldMaskUtil.fromStringList(fieldPaths), values, current, REPLACE);

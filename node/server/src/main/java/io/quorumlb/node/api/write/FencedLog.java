@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** A Raft log that rejects proposals while this node leads with a state that differs from the majority's, until it has stepped down. */
+/**
+ * A Raft log that rejects proposals while this node leads with a state that differs from the majority's, until it has
+ * stepped down.
+ */
 public record FencedLog(ReplicatedLog log, Supplier<NodeState> state) implements ReplicatedLog {
     @Override
     public CompletableFuture<ProposeOutcome> propose(Command command) {

@@ -22,7 +22,10 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the consequences of a write that its caller may not intend. They are reported in the response and reject nothing. */
+/**
+ * Finds the consequences of a write that its caller may not intend. They are reported in the response and reject
+ * nothing.
+ */
 public final class Warnings {
     private static final int LISTED_MAX = 20;
 
@@ -140,7 +143,8 @@ public final class Warnings {
     }
 
     /**
-     * Returns a message if a field of a member falls to 0. The API cannot tell that from a request that omits the field.
+     * Returns a message if a field of a member falls to 0. The API cannot tell that from a request that omits the
+     * field.
      *
      * @param path pool and member, for example {@code web/be1}
      * @param value reads the field

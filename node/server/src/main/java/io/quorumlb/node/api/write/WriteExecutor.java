@@ -27,9 +27,10 @@ import java.util.stream.Stream;
 /**
  * Executes every write RPC at most once per request ID and returns the first response to retries.
  *
- * <p>A retry may no longer pass validation, or may yield another command, because the write itself or a later one has changed the
- * state. So a write is identified by its request, the request ID is looked up before planning, and a rejection by this node stands only
- * once the Raft log has confirmed that the ID is unused: this node may lag behind the first attempt.
+ * <p>A retry may no longer pass validation, or may yield another command, because the write itself or a later one has
+ * changed the state. So a write is identified by its request, the request ID is looked up before planning, and a
+ * rejection by this node stands only once the Raft log has confirmed that the ID is unused: this node may lag behind
+ * the first attempt.
  */
 public final class WriteExecutor {
     /** The feature level from which entries identify writes by their request, and carry responses and audit details. */
@@ -94,7 +95,8 @@ public final class WriteExecutor {
     }
 
     /**
-     * Commits the audit record of an operation that is not in the Raft log itself; does nothing if the caller is unknown.
+     * Commits the audit record of an operation that is not in the Raft log itself; does nothing if the caller is
+     * unknown.
      *
      * @throws StatusRuntimeException if the record could not be committed
      */
@@ -168,7 +170,10 @@ public final class WriteExecutor {
         return done.orElseThrow(() -> rejection);
     }
 
-    /** Looks a request up in the Raft log, by an entry that expects an impossible revision and so cannot change anything. */
+    /**
+     * Looks a request up in the Raft log, by an entry that expects an impossible revision and so cannot change
+     * anything.
+     */
     private Optional<Outcome.Done> committed(Origin origin, String digest) throws InterruptedException {
         var lookup = new Origin(
                 origin.request(), digest, 0, OptionalLong.of(Long.MAX_VALUE), OptionalLong.empty(), Optional.empty());

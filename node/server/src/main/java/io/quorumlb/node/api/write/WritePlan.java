@@ -14,7 +14,8 @@ import java.util.OptionalLong;
  * @param response the response without id and revision; empty if it has no other fields
  * @param basis the revision that the command is valid for; if another write commits first, the request is planned
  *     again. Empty if the command is valid at any revision
- * @param objectBasis the revision of the command's target object; if present, only writes to that object invalidate the plan
+ * @param objectBasis the revision of the command's target object; if present, only writes to that object invalidate the
+ *     plan
  * @param object the changed objects, for the audit record; empty if the request names them
  */
 public record WritePlan(

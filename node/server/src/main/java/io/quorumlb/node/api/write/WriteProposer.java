@@ -53,8 +53,8 @@ public final class WriteProposer {
     /**
      * Returns the outcome of a write once it is committed and, within a second, visible on this node.
      *
-     * <p>While there is no leader or it does not respond, the proposal is repeated for at most 5 s; the request ID prevents a second
-     * execution.
+     * <p>While there is no leader or it does not respond, the proposal is repeated for at most 5 s; the request ID
+     * prevents a second execution.
      *
      * @throws io.grpc.StatusRuntimeException if there is no outcome
      */

@@ -107,7 +107,10 @@ public record RouteState(
         return withMaintenanceWithdrawAt(at);
     }
 
-    /** Returns the VIPs that a node in service should announce: those with a listener that has a table and does not withdraw. */
+    /**
+     * Returns the VIPs that a node in service should announce: those with a listener that has a table and does not
+     * withdraw.
+     */
     public static SortedSet<IpAddress> requiredVips(ClusterState cluster) {
         SortedSet<IpAddress> vips = new TreeSet<>();
         cluster.model().listeners().values().stream()

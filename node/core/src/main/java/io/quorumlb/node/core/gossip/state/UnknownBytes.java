@@ -14,7 +14,6 @@ public final class UnknownBytes {
         this.bytes = bytes;
     }
 
-    /** Copies the bytes. */
     public static UnknownBytes of(byte[] bytes) {
         return bytes.length == 0 ? NONE : new UnknownBytes(bytes.clone());
     }

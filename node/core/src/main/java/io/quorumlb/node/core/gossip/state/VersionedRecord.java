@@ -14,8 +14,8 @@ import java.util.TreeMap;
  *
  * @param incarnation the owner's incarnation; 0 if nothing is held
  * @param version increases by one with each changed entry
- * @param finalVersion the version at which the entries match a state that the owner published; greater than {@code version}
- *     between two parts of a delta
+ * @param finalVersion the version at which the entries match a state that the owner published; greater than {@code
+ *     version} between two parts of a delta
  * @param entries the entries
  */
 public record VersionedRecord(long incarnation, long version, long finalVersion, RecordEntries entries) {

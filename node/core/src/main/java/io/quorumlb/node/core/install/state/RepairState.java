@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The history and rate limit of flow repairs: a burst at once, then one every {@link #REFILL_PERIOD}. Repeated changes to the
- * same flow mark the switch as contested.
+ * The history and rate limit of flow repairs: a burst at once, then one every {@link #REFILL_PERIOD}. Repeated changes
+ * to the same flow mark the switch as contested.
  *
  * @param counts the repairs since the process started
  * @param tokens the repairs that may be made at once, 0..{@link #BURST}

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  *
  * @param compared the intent with which the last dump was compared
  * @param verified the intent that the last dump matched
- * @param lastMatched the intent that the switch matched most recently, even if it no longer does; any difference from it is an
- *     external change
+ * @param lastMatched the intent that the switch matched most recently, even if it no longer does; any difference from
+ *     it is an external change
  * @param attempt the last change, until a dump confirms it
  * @param basis the part that needs no new comparison, if any
  */

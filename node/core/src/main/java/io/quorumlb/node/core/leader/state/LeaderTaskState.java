@@ -14,17 +14,18 @@ import java.util.TreeSet;
 /**
  * The timers and pending proposals of the leader's tasks, except generation proposals.
  *
- * @param noGossipQuorumSince the time since which the leader lacks fresh records from a majority; empty if it has them or does
- *     not lead
+ * @param noGossipQuorumSince the time since which the leader lacks fresh records from a majority; empty if it has them
+ *     or does not lead
  * @param nextTransferAt the earliest time of the next leadership transfer
  * @param proposed the service change in flight
  * @param blockedUntil the time after which another may be proposed even if that one was not applied
  * @param noneServingSince the time since which no node in service announces; empty while one does
- * @param nextClusterSettingsCheck the next check of the settings that the cluster chooses itself: feature level and slot function
+ * @param nextClusterSettingsCheck the next check of the settings that the cluster chooses itself: feature level and
+ *     slot function
  * @param nextHandoverCheck the next check of connection handovers and pool upgrades
  * @param leaderless the reachable nodes that report no leader, with the time since
- * @param steppedDownFor the nodes that were leaderless when this node last led; kept across terms until they receive the Raft
- *     log
+ * @param steppedDownFor the nodes that were leaderless when this node last led; kept across terms until they receive
+ *     the Raft log
  */
 @RecordBuilder
 public record LeaderTaskState(

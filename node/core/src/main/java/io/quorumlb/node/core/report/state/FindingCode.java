@@ -1,8 +1,8 @@
 package io.quorumlb.node.core.report.state;
 
 /**
- * Every kind of problem that {@code lbctl doctor} reports. {@code docs/reference/doctor-codes.md} is generated from this
- * list. The codes are released names.
+ * Every kind of problem that {@code lbctl doctor} reports. {@code docs/reference/doctor-codes.md} is generated from
+ * this list. The codes are released names.
  */
 public enum FindingCode {
     NO_QUORUM(
