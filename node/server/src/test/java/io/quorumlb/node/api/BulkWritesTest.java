@@ -143,6 +143,19 @@ class BulkWritesTest {
     }
 
     @Test
+    void retryBelowLevelTwoReturnsTheFirstRevision() throws Exception {
+        start(1);
+        String drain = "selector { label_selector: 'rack=7' pool: 'mail' } drain {} options { request_id: 'r' }";
+        ChangeMembersResponse drained = change(drain);
+        call("SetLabels", "kind: OBJECT_KIND_MEMBER name: 'mail/b' labels { key: 'rack' value: '7' }");
+        String options = "options { request_id: 's' }";
+        DeleteCascadeResponse deleted = delete("POOL", "web", options);
+        assertEquals(deleted.getRevision(), delete("POOL", "web", options).getRevision());
+        assertEquals(drained.getRevision(), change(drain).getRevision());
+        assertEquals(deleted.getRevision(), cluster.revision());
+    }
+
+    @Test
     void selectorIsEvaluatedAgainAfterAConcurrentWrite() throws Exception {
         start(2);
         var concurrent = new AtomicBoolean(true);

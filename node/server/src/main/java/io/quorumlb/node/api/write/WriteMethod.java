@@ -29,6 +29,8 @@ public final class WriteMethod<Q extends Message, A> {
             "Undo",
             "UpdatePool",
             "UpdateMember",
+            "ChangeMembers",
+            "DeleteCascade",
             "RollbackPool",
             "AddNode",
             "SetNodeRole",
