@@ -176,6 +176,17 @@ class BulkCommandsTest {
     }
 
     @Test
+    void waitGoneFailsIfTheResponseDoesNotListTheMembers() {
+        try (var node = new FakeNode()
+                .answers("ChangeMembers", ChangeMembersResponse.getDefaultInstance())
+                .answers("ListGuardHolds", ListGuardHoldsResponse.getDefaultInstance())) {
+            CommandResult.at(node, "member drain -l rack=7 --wait gone --timeout 10m")
+                    .endsWith(ExitCode.FAILURE)
+                    .says("does not list the selected members");
+        }
+    }
+
+    @Test
     void olderNodeRejectsTheRequest() {
         try (var node = new FakeNode().fails("ChangeMembers", Status.UNIMPLEMENTED)) {
             CommandResult.at(node, "member drain -l rack=7 --dry-run")

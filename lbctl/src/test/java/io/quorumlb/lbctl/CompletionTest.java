@@ -77,6 +77,7 @@ class CompletionTest {
                 "pool create x --monitor ht| http https",
                 "listener create x --hash=so| --hash=source-address",
                 "`listener delete x --wait `| none committed",
+                "`member drain web/be1 --wait g`| gone",
                 "`apply -f `| :files",
                 "`pool show `| web database dns",
                 "pool set --rise 2 d| database dns",

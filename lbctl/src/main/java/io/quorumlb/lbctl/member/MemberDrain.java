@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.member;
 
+import io.quorumlb.lbctl.option.DrainWaitOption;
 import io.quorumlb.lbctl.option.DurationConverter;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.DurationText;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Option;
         })
 public final class MemberDrain implements SessionCommand {
     @Mixin
-    private final MemberTargets targets = new MemberTargets();
+    private final MemberTargets targets = new MemberTargets(new DrainWaitOption());
 
     @Option(
             names = "--deadline",

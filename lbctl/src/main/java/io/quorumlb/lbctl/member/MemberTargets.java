@@ -3,6 +3,7 @@ package io.quorumlb.lbctl.member;
 import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.option.WaitLevel;
+import io.quorumlb.lbctl.option.WaitOption;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
@@ -52,7 +54,15 @@ final class MemberTargets {
     private boolean dryRun;
 
     @Mixin
-    private final InstallWaitOption wait = new InstallWaitOption();
+    private final WaitOption wait;
+
+    MemberTargets() {
+        this(new InstallWaitOption());
+    }
+
+    MemberTargets(WaitOption wait) {
+        this.wait = wait;
+    }
 
     /**
      * Returns the named member; empty if the command selects members instead.
@@ -104,17 +114,28 @@ final class MemberTargets {
             session.requireTimeForDrain();
         }
         List<MemberPath> selected = new ArrayList<>();
+        var listed = new AtomicBoolean();
         ExitCode installed = session.writeAndVerifyAll(
                 stub -> {
                     ChangeMembersResponse response = stub.changeMembers(request);
                     selected.addAll(members(response));
+                    listed.set(response.getMembersCount() > 0);
                     return response;
                 },
                 MemberTargets::pools,
                 _ -> level == WaitLevel.SERVING ? selected : List.of(),
                 ChangeMembersResponse::getRevision,
                 ApplyView.DONE.converting());
-        return level == WaitLevel.GONE && installed == ExitCode.SUCCESS ? session.awaitDrained(selected) : installed;
+        if (level != WaitLevel.GONE || installed != ExitCode.SUCCESS) {
+            return installed;
+        }
+        // The changes alone omit members that were already drained, which may still have connections.
+        if (!listed.get()) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "the drain is committed, but the response to its retry does not list the selected members: run the command again to wait for them");
+        }
+        return session.awaitDrained(selected);
     }
 
     /**

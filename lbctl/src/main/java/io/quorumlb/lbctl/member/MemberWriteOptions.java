@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.option.WaitLevel;
+import io.quorumlb.lbctl.option.WaitOption;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
@@ -23,14 +24,14 @@ final class MemberWriteOptions {
     private MemberPath path;
 
     @Mixin
-    private final InstallWaitOption wait;
+    private final WaitOption wait;
 
     MemberWriteOptions() {
         this.wait = new InstallWaitOption();
     }
 
     /** Wraps arguments that another mixin has parsed. */
-    MemberWriteOptions(MemberPath path, InstallWaitOption wait) {
+    MemberWriteOptions(MemberPath path, WaitOption wait) {
         this.path = path;
         this.wait = wait;
     }
