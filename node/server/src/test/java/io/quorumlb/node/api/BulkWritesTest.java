@@ -18,6 +18,7 @@ import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.ObjectChange;
 import io.quorumlb.proto.v1.PoolChange;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.proto.v1.UpdatePoolResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -267,5 +268,16 @@ class BulkWritesTest {
         DeleteCascadeResponse deleted = delete("SEGMENT", "p2", "");
         assertEquals(List.of("mail/a", "mail/b", "p2", "web/a", "web/b"), names(deleted.getChangesList()));
         assertEquals(3, deleted.getWarningsCount());
+    }
+
+    @Test
+    void linkingAServingPoolToAnEmptyOneWarns() throws InterruptedException {
+        start(2);
+        var response = (UpdatePoolResponse)
+                call("UpdatePool", "pool { name: 'tls' follow: 'empty' } update_mask { paths: 'follow' }");
+        assertEquals(
+                List.of(
+                        "this change leaves the serving listener https on 10.99.0.20 without eligible members; 'lbctl undo' reverts it"),
+                response.getWarningsList());
     }
 }

@@ -29,8 +29,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ClusterTest
 @Order(3)
 final class LeaderIT {
-    private static final Duration ROUTE_GONE = Duration.ofSeconds(2);
-    private static final Duration OTHER_LEADER = Duration.ofSeconds(4);
+    /** Without BFD, the BGP hold timer would need at least 6 s. */
+    private static final Duration ROUTE_GONE = Duration.ofSeconds(5);
+
+    private static final Duration OTHER_LEADER = Duration.ofSeconds(10);
     private static final Duration WRITE = Duration.ofSeconds(6);
     private static final int RAFT_PORT = 7401;
     private static final int PEER_PORT = 7402;

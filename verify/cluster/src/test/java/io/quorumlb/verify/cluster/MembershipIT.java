@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,11 +21,10 @@ final class MembershipIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String ADDRESS = "172.30.0.13";
 
-    private static String lbctl(Lab lab, String... words) {
-        String[] line = new String[words.length + 1];
-        line[0] = "lbctl";
-        System.arraycopy(words, 0, line, 1, words.length);
-        return lab.container("n1").run(line);
+    private static String lbctl(Lab lab, String... arguments) {
+        // The default timeout gives each node less than 2 s, which a busy host can miss.
+        Stream<String> line = Stream.concat(Stream.of("lbctl", "--timeout", "60s"), Stream.of(arguments));
+        return lab.container("n1").run(line.toArray(String[]::new));
     }
 
     private static List<ClusterNode> nodes(Lab lab) {
@@ -91,7 +91,7 @@ final class MembershipIT {
     private static void awaitLog(Lab lab, String words) {
         PollTimer.start()
                 .until(
-                        "n3 says what to type",
+                        "the expected line in the log of n3",
                         LIMIT,
                         () -> lab.container("n3").log().contains(words)
                                 ? Optional.empty()

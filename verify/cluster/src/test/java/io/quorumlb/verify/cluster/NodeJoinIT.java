@@ -85,7 +85,7 @@ final class NodeJoinIT {
             lab.router().unpin();
             assertEquals(0, alone.lost(), alone.toString());
 
-            assertEquals("node n4 removed\n", operator.run("lbctl", "node", "remove", "n4"));
+            assertEquals("node n4 removed\n", operator.run("lbctl", "--timeout", "60s", "node", "remove", "n4"));
             PollTimer.start().until("routes over three nodes", LIMIT, () -> hops(lab, 3));
             PollTimer.start()
                     .until(

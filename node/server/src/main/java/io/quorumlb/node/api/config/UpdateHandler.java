@@ -57,7 +57,10 @@ final class UpdateHandler {
         return plan(
                 change,
                 pool,
-                UpdatePoolResponse.newBuilder().addAllChanges(objects).addAllPools(change.pools(objects)));
+                UpdatePoolResponse.newBuilder()
+                        .addAllChanges(objects)
+                        .addAllPools(change.pools(objects))
+                        .addAllWarnings(change.warnings()));
     }
 
     static WritePlan plan(UpdateMemberRequest request, PlanContext context) {
