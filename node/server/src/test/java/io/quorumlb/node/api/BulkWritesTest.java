@@ -273,6 +273,7 @@ class BulkWritesTest {
     @Test
     void linkingAServingPoolToAnEmptyOneWarns() throws InterruptedException {
         start(2);
+        call("OverrideGuards", "pool: 'tls' guards: GUARD_DISRUPTION");
         var response = (UpdatePoolResponse)
                 call("UpdatePool", "pool { name: 'tls' follow: 'empty' } update_mask { paths: 'follow' }");
         assertEquals(
