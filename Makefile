@@ -47,10 +47,9 @@ docs: ## regenerate docs/reference from the code
 	@$(call run_tests,-q -T2 -Dgenerated.update=true -Dtest='*ReferenceTest')
 
 # The lab runs the packaged programs, so they are built before any test starts. The linters use the second CPU meanwhile.
-# Error Prone runs for minutes, long enough for the JVM's optimizing compiler to pay off.
 compile:
 	@verify/tools/prepare
-	@printf '%s\0' 'MAVEN_OPTS="-XX:TieredStopAtLevel=4 -Xms2g $$MAVEN_OPTS" $(MAVEN) -q -T2 -DskipTests package' verify/tools/lint | xargs -0 -n 1 -P 2 bash -c
+	@printf '%s\0' '$(MAVEN) -q -T2 -DskipTests package' verify/tools/lint | xargs -0 -n 1 -P 2 bash -c
 
 test: compile ## run the linters and all tests but the long ones, including the lab with real packets (as root)
 	@$(call run_tests,-T3 -Pcluster)
