@@ -2,6 +2,8 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 MAVEN := ./mvnw -B
+# Unlike -q, this shows the compiler's warnings, which fail the build.
+QUIET := -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
 # A test that needs one of these programs fails if it is missing, instead of being skipped.
 REQUIRE := QUORUMLB_REQUIRE_OVS=1 QUORUMLB_REQUIRE_BIRD=1 QUORUMLB_REQUIRE_PYTHON=1 QUORUMLB_REQUIRE_NODE=1 QUORUMLB_REQUIRE_PROMETHEUS=1 QUORUMLB_REQUIRE_CHROMIUM=1
 # Runs all modules even after a failed test, then lists failures and retries, and fails if a test failed.
@@ -38,18 +40,18 @@ status: ## show the status of the lab's cluster
 	@docker exec quorumlb-n1 lbctl cluster status
 
 check: ## run the static checks and quick tests; MODULE=consensus or TESTS="A B" narrows them
-	@$(call run_tests,-q -T2 -Dtests.excluded=long$(comma)slow $(if $(MODULE),-pl $(MODULE) -am) $(selection))
+	@$(call run_tests,$(QUIET) -T2 -Dtests.excluded=long$(comma)slow $(if $(MODULE),-pl $(MODULE) -am) $(selection))
 
 format: ## format the Java sources
 	@$(MAVEN) -q spotless:apply
 
 docs: ## regenerate docs/reference from the code
-	@$(call run_tests,-q -T2 -Dgenerated.update=true -Dtest='*ReferenceTest')
+	@$(call run_tests,$(QUIET) -T2 -Dgenerated.update=true -Dtest='*ReferenceTest')
 
 # The lab runs the packaged programs, so they are built before any test starts. The linters use the second CPU meanwhile.
 compile:
 	@verify/tools/prepare
-	@printf '%s\0' '$(MAVEN) -q -T2 -DskipTests package' verify/tools/lint | xargs -0 -n 1 -P 2 bash -c
+	@printf '%s\0' '$(MAVEN) $(QUIET) -T2 -DskipTests package' verify/tools/lint | xargs -0 -n 1 -P 2 bash -c
 
 test: compile ## run the linters and all tests but the long ones, including the lab with real packets (as root)
 	@$(call run_tests,-T3 -Pcluster)

@@ -10,10 +10,13 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Follows the page tokens of list RPCs. Any node can serve the next page, so a list survives a failover. The pages are
- * not a snapshot, but an object that exists throughout is listed exactly once. {@snippet : List<Member> members =
- * Pages.stream(client.control()::listMembers, ListMembersRequest.getDefaultInstance()) .flatMap(page ->
- * page.getMembersList().stream()) .toList(); }
+ * Follows the page tokens of list RPCs. Any node can serve the next page, so a list survives a failover. The pages are not a snapshot, but an object that exists throughout is listed exactly once.
+ *
+ * {@snippet :
+ * List<Member> members = Pages.stream(client.control()::listMembers, ListMembersRequest.getDefaultInstance())
+ *         .flatMap(page -> page.getMembersList().stream())
+ *         .toList();
+ * }
  */
 public final class Pages {
     private Pages() {}
@@ -33,8 +36,7 @@ public final class Pages {
     }
 
     /**
-     * Returns the pages of any paginated call. The stream throws {@link IllegalStateException} if a node repeats a
-     * token.
+     * Returns the pages of any paginated call. The stream throws {@link IllegalStateException} if a node repeats a token.
      *
      * @param fetch requests the page with a token; the empty token selects the first page
      * @param nextToken returns a page's next-page token, empty on the last page

@@ -13,17 +13,19 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A client of a quorumlb cluster. Thread-safe; an application needs one per cluster. {@snippet : try (QuorumlbClient
- * client = QuorumlbClient.builder().endpoints("lb1:7403,lb2:7403,lb3:7403").build()) {
- * client.control().drainMember(DrainMemberRequest.newBuilder().setPool("web").setMember("be1").build()); } }
+ * A client of a quorumlb cluster. Thread-safe; an application needs one per cluster.
  *
- * <p>Requests block the calling thread. They go to the endpoint that responded last and fail over to the others. Every
- * write carries a request ID, so a retry is applied at most once. Failures are {@link QuorumlbException}s.
+ * {@snippet :
+ * try (QuorumlbClient client = QuorumlbClient.builder().endpoints("lb1:7403,lb2:7403,lb3:7403").build()) {
+ *     client.control().drainMember(DrainMemberRequest.newBuilder().setPool("web").setMember("be1").build());
+ * }
+ * }
+ *
+ * <p>Requests block the calling thread. They go to the endpoint that responded last and fail over to the others. Every write carries a request ID, so a retry is applied at most once. Failures are {@link QuorumlbException}s.
  */
 public final class QuorumlbClient implements AutoCloseable {
     /**
-     * A call option that limits the time for one endpoint while others remain to be tried. Without it, the endpoints
-     * share the timeout equally.
+     * A call option that limits the time for one endpoint while others remain to be tried. Without it, the endpoints share the timeout equally.
      */
     public static final CallOptions.Key<Duration> ENDPOINT_TIMEOUT =
             CallOptions.Key.create("quorumlb-endpoint-timeout");
@@ -50,16 +52,14 @@ public final class QuorumlbClient implements AutoCloseable {
     /**
      * Returns a stub for all unary RPCs of the API. {@code withDeadlineAfter} replaces the client's timeout.
      *
-     * <p>Its methods throw {@link QuorumlbException}, or {@link IllegalStateException} after {@link #close}. Use {@link
-     * #watch()} in place of the streaming RPC {@code Watch}.
+     * <p>Its methods throw {@link QuorumlbException}, or {@link IllegalStateException} after {@link #close}. Use {@link #watch()} in place of the streaming RPC {@code Watch}.
      */
     public ControlServiceBlockingStub control() {
         return control;
     }
 
     /**
-     * Starts a watch at the current end of the Raft log. To miss no change, start the watch first and then list the
-     * objects.
+     * Starts a watch at the current end of the Raft log. To miss no change, start the watch first and then list the objects.
      *
      * @throws QuorumlbException if no node reports the current index
      */
