@@ -106,6 +106,7 @@
               <forkedProcessExitTimeoutInSeconds>180</forkedProcessExitTimeoutInSeconds>
               <environmentVariables>
                 <QUORUMLB_TRAIN>no</QUORUMLB_TRAIN>
+                <QUORUMLB_PREBUILT>1</QUORUMLB_PREBUILT>
                 <!-- The scripts in cluster-compose create and remove the lab. -->
                 <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
                 <!-- Some hosts have a /.dockerenv without being a container; Testcontainers would then pull an image. -->
