@@ -129,7 +129,7 @@ final class RunbookIT {
                 // Prose may name a command without its required arguments.
                 if (printed.status() > 1
                         && !printed.err()
-                                .matches("(?s).*([Mm]issing required|missing command|specify either POOL/MEMBER).*")) {
+                                .matches("(?s).*(missing (argument|command|--[a-z]+)|specify either POOL/MEMBER).*")) {
                     wrong.add("%s: %d %s".formatted(command, printed.status(), printed.err()));
                 } else if (printed.status() == 1) {
                     Measurements.print(
