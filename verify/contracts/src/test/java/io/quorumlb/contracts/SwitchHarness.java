@@ -27,7 +27,7 @@ interface SwitchHarness extends AutoCloseable {
     /** Changes the instructions of a flow as somebody else. */
     void alter(Flow flow);
 
-    /** Removes a flow as somebody else, whoever owns it. */
+    /** Deletes a flow as another program would, regardless of its cookie. */
     void remove(FlowKey key);
 
     /** Lets a table hold no more flows than this. */

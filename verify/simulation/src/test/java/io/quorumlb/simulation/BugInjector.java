@@ -41,7 +41,7 @@ final class BugInjector {
     private static final int GOOD_SWALLOWED = 2;
     private static final int LISTENER_TABLE = 8;
 
-    /** What a fault remembers at one node. */
+    /** The per-node state of an injected bug. */
     private static final class Memory {
         private final SortedMap<Integer, Integer> goodInARow = new TreeMap<>();
         private Optional<SortedMap<FlowKey, InstalledFlow>> flows = Optional.empty();

@@ -44,7 +44,7 @@ final class CommittedHistory {
     private ClusterState latest = ClusterState.empty();
     private long lastIndex;
 
-    /** Takes in what a node has applied; returns true if nobody had before. */
+    /** Records an applied entry; returns true if this node is the first to apply it. */
     boolean applied(NodeId node, long index, ClusterState state) {
         ClusterState known = states.putIfAbsent(index, state);
         if (known != null && !known.equals(state)) {

@@ -76,7 +76,7 @@ record WorldSettings(
         return Collections.unmodifiableList(kinds);
     }
 
-    /** What happens in a world. */
+    /** The scenario of a simulated cluster. */
     enum Kind {
         /** Any faults, several at a time, and operators. */
         ANYTHING,

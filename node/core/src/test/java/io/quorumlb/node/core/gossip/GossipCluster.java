@@ -119,7 +119,7 @@ final class GossipCluster {
         return new NodeSettings("site", id, voters, incarnation, site.uplink(), site.nextHops(), site.segments());
     }
 
-    /** Starts a node anew; it remembers nothing. */
+    /** Restarts a node with empty state. */
     void restart(NodeId id, long incarnation) {
         nodes.put(id, new Node(id, incarnation));
         // Everybody is configured with everybody.
