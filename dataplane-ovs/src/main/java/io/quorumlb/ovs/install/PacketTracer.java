@@ -37,16 +37,17 @@ public final class PacketTracer {
     /**
      * Returns the path of a packet.
      *
-     * @param intent the desired state; supplies the uplink and its addresses
+     * @param intent the desired state; supplies the ingress port and its addresses
      * @param tuple the packet
      * @throws DatapathException if the switch could not be queried
      */
     public PacketPath trace(SwitchIntent intent, Tuple tuple) throws DatapathException {
-        MacAddress own = intent.uplink().mac();
+        SwitchIntent.Port port = intent.portOf(tuple.destination());
+        MacAddress own = port.mac();
         // Any source MAC address works: no hash reads it.
         MacAddress router = intent.nextHop(tuple.source().family()).orElse(own);
         try (var control = UnixControl.open(bridge.controlSocket(), bridge.timeout())) {
-            String packet = "in_port=" + intent.uplink().number() + "," + flowSyntax(tuple, router, own);
+            String packet = "in_port=" + port.number() + "," + flowSyntax(tuple, router, own);
             String output = control.call("ofproto/trace", bridge.name(), packet);
             PacketPath traced = TraceReader.read(output);
             Matcher group = GROUP.matcher(output);

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.install;
 
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.packet.NeighbourFrame;
@@ -26,18 +28,19 @@ final class SolicitationResponder {
     }
 
     private static Optional<byte[]> respondTo(int port, NeighbourFrame.Solicitation solicitation, SwitchIntent intent) {
-        if (port == intent.uplink().number()) {
-            return intent.listeners().stream()
-                    .map(ServedListener::vip)
-                    .filter(solicitation.target()::equals)
-                    .findFirst()
-                    .map(_ -> advertisement(solicitation, intent.uplink().mac(), false));
+        IpAddress target = solicitation.target();
+        for (SegmentPort segment : intent.segments().values()) {
+            boolean gateway = segment.gateways().contains(target);
+            if (segment.port().number() == port && (gateway || segment.answers(target))) {
+                return Optional.of(advertisement(solicitation, segment.port().mac(), gateway));
+            }
         }
-        return intent.segments().values().stream()
-                .filter(segment ->
-                        segment.port().number() == port && segment.gateways().contains(solicitation.target()))
-                .findFirst()
-                .map(segment -> advertisement(solicitation, segment.port().mac(), true));
+        boolean routedVip = port == intent.uplink().number()
+                && intent.segmentOf(target).isEmpty()
+                && intent.listeners().stream().map(ServedListener::vip).anyMatch(target::equals);
+        return routedVip
+                ? Optional.of(advertisement(solicitation, intent.uplink().mac(), false))
+                : Optional.empty();
     }
 
     /**

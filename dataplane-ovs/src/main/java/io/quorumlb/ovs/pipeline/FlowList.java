@@ -35,6 +35,11 @@ final class FlowList {
         }
     }
 
+    /** Adds a table's miss flow, which drops and counts. */
+    void addMiss(PipelineTable table) {
+        add(table, 0, Match.of(), Cookie.of(Cookie.Kind.MISS, 0, table.id()));
+    }
+
     /** Adds a flow whose key is known to be unique. Skipping the check matters for tens of thousands of slots. */
     void addUnique(Flow flow) {
         flows.add(flow);

@@ -48,7 +48,11 @@ final class IngressFlows {
         ingress.addLocal(uplink);
         SortedSet<IpAddress> vips = new TreeSet<>();
         intent.listeners().stream().map(ServedListener::vip).forEach(vips::add);
-        vips.forEach(vip -> ingress.addVip(uplink, vip));
+        intent.segments().values().forEach(segment -> vips.removeAll(segment.vips().keySet()));
+        for (IpAddress vip : vips) {
+            ResponderFlows.addForAddress(uplink, vip, ResponderFlows.NeighbourRole.HOST, intent.datapath(), flows);
+            ingress.addVip(uplink, vip);
+        }
         intent.segments().values().forEach(ingress::addSegment);
         ingress.dropUnrelated();
     }
@@ -64,25 +68,29 @@ final class IngressFlows {
     }
 
     private void addLocal(Port port) {
-        output(Match.of().with(Field.IN_PORT, port.internal()), port.number());
+        port.internal().ifPresent(internal -> addLocal(port, internal));
+    }
+
+    private void addLocal(Port port, int internal) {
+        output(Match.of().with(Field.IN_PORT, internal), port.number());
         if (port.addresses().stream().anyMatch(Ipv6Address.class::isInstance)) {
             // The kernel joins the groups of all addresses that the switch responds for, and reports them to snooping
             // switches.
-            output(ResponderFlows.mldQuery(port), port.internal());
+            output(ResponderFlows.mldQuery(port), internal);
         }
         for (IpAddress local : port.addresses()) {
-            output(Headers.to(toNode(port, local.family()), local), port.internal());
+            output(Headers.to(toNode(port, local.family()), local), internal);
             switch (local) {
                 case Ipv4Address address -> {
                     // The switch responds to ARP requests itself. The kernel would learn each sender, so a flood could
                     // fill its neighbour table and leave no room for members.
                     ResponderFlows.arp(port, address, flows);
-                    output(ResponderFlows.arpReply(port).with(Headers.term(Field.ARP_TPA, local)), port.internal());
+                    output(ResponderFlows.arpReply(port).with(Headers.term(Field.ARP_TPA, local)), internal);
                 }
                 case Ipv6Address address ->
                     output(
                             Headers.to(ResponderFlows.solicitation(port, address), Headers.solicitedNode(address)),
-                            port.internal());
+                            internal);
             }
         }
     }
@@ -98,16 +106,15 @@ final class IngressFlows {
                 .with(Field.ETH_DST, port.mac().value());
     }
 
-    private void addVip(Port uplink, IpAddress vip) {
-        ResponderFlows.addForAddress(uplink, vip, ResponderFlows.NeighbourRole.HOST, datapath, flows);
-        Match toVip = Headers.to(toNode(uplink, vip.family()), vip);
+    private void addVip(Port port, IpAddress vip) {
+        Match toVip = Headers.to(toNode(port, vip.family()), vip);
         dropFragments(toVip);
         // ICMP never goes to a member untranslated, whatever the listeners match: the member would not recognise the
         // quoted packet.
         flows.add(
                 PipelineTable.INGRESS,
                 ICMP,
-                Headers.to(icmpToNode(uplink, vip.family()), vip),
+                Headers.to(icmpToNode(port, vip.family()), vip),
                 COOKIE,
                 Pipeline.goTo(PipelineTable.ECHO));
         flows.add(PipelineTable.INGRESS, VIP, toVip, COOKIE, Pipeline.goTo(PipelineTable.LISTENER));
@@ -129,18 +136,35 @@ final class IngressFlows {
         addLocal(port);
         for (IpAddress gateway : segment.gateways()) {
             ResponderFlows.addForAddress(port, gateway, ResponderFlows.NeighbourRole.ROUTER, datapath, flows);
-            // Traffic to the gateway address is not a reply, but the reply flow of an all-protocols listener would
-            // match it.
-            flows.add(
-                    PipelineTable.INGRESS,
-                    GATEWAY,
-                    Headers.to(toNode(port, gateway.family()), gateway),
-                    Cookie.of(Cookie.Kind.NOT_OURS, 0, 0));
+            dropOtherTraffic(port, gateway);
         }
+        if (segment.probedByEcho()) {
+            for (IpAddress source : segment.sources()) {
+                ResponderFlows.addEchoRequest(port, source, flows);
+                dropOtherTraffic(port, source);
+            }
+        }
+        segment.vips().forEach((vip, ownership) -> {
+            if (ownership.owner()) {
+                ResponderFlows.addForAddress(port, vip, ResponderFlows.NeighbourRole.HOST, datapath, flows);
+            } else {
+                ResponderFlows.dropEchoRequest(port, vip, flows);
+            }
+            addVip(port, vip);
+        });
         for (IpFamily family : IpFamily.values()) {
             dropFragments(toNode(port, family));
             flows.add(PipelineTable.INGRESS, REPLY, toNode(port, family), COOKIE, Pipeline.goTo(PipelineTable.UN_DNAT));
         }
+    }
+
+    /** Traffic to a gateway address is not a reply, but the reply flow of an all-protocols listener would match it. */
+    private void dropOtherTraffic(Port port, IpAddress gateway) {
+        flows.add(
+                PipelineTable.INGRESS,
+                GATEWAY,
+                Headers.to(toNode(port, gateway.family()), gateway),
+                Cookie.of(Cookie.Kind.NOT_OURS, 0, 0));
     }
 
     /** Counts stray ARP and IP packets separately from other protocols, which the table miss counts. */

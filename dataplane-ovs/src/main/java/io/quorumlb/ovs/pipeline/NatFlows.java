@@ -1,79 +1,28 @@
 package io.quorumlb.ovs.pipeline;
 
 import io.quorumlb.net.IpFamily;
-import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
-import io.quorumlb.net.Traffic;
-import io.quorumlb.ovs.flow.Action;
-import io.quorumlb.ovs.flow.ConntrackZones;
-import io.quorumlb.ovs.flow.Field;
-import io.quorumlb.ovs.flow.Instruction;
-import io.quorumlb.ovs.flow.Match;
-import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
+import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
-import java.util.ArrayList;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
-/**
- * Tables 13 and 15: DNAT for requests and its reverse for replies. A request gets the member's address and a reply gets
- * the VIP. Ports are translated only for single-port listeners.
- */
-final class NatFlows {
-    private static final int MEMBER = 100;
-
-    private final ServedListener listener;
-    private final int poolId;
-    private final ServedMember member;
-    private final Port port;
-    private final SharedPorts shared;
-    private final ConntrackZones zones;
+/** The flows of {@code nat} pools. Translation is stateless in both directions, so any node can forward any packet. */
+final class NatFlows implements ForwardingFlows {
+    private final SwitchIntent intent;
     private final FlowList flows;
-    private final IpFamily family;
 
-    private NatFlows(
-            ServedListener listener,
-            int poolId,
-            ServedMember member,
-            Port port,
-            SharedPorts shared,
-            ConntrackZones zones,
-            FlowList flows) {
-        this.listener = listener;
-        this.poolId = poolId;
-        this.member = member;
-        this.port = port;
-        this.shared = shared;
-        this.zones = zones;
+    NatFlows(SwitchIntent intent, FlowList flows) {
+        this.intent = intent;
         this.flows = flows;
-        family = member.address().family();
-    }
-
-    /**
-     * Adds the flows between a listener and a member of its pool or fallback pool.
-     *
-     * @param poolId the member's pool
-     * @param port the port of the member's segment
-     * @param shared the listeners that share ports of the member
-     * @throws IllegalArgumentException if VIP and member have different address families
-     */
-    static void add(
-            ServedListener listener,
-            int poolId,
-            ServedMember member,
-            Port port,
-            SharedPorts shared,
-            ConntrackZones zones,
-            FlowList flows) {
-        if (listener.vip().family() != member.address().family()) {
-            throw new IllegalArgumentException("listener %d at %s and member %d at %s have different address families"
-                    .formatted(listener.id(), listener.vip(), member.id(), member.address()));
-        }
-        new NatFlows(listener, poolId, member, port, shared, zones, flows).add();
     }
 
     /** Adds the flows that drop replies without ports. */
-    static void addShared(FlowList flows) {
+    @Override
+    public void addShared() {
         for (IpFamily family : IpFamily.values()) {
             for (Protocol transport : Protocol.values()) {
                 flows.add(
@@ -85,88 +34,16 @@ final class NatFlows {
         }
     }
 
-    private void add() {
-        Action toMember = Headers.setDestination(member.address());
-        Action fromVip = Headers.setSource(listener.vip());
-        switch (listener.traffic()) {
-            case Traffic.Ports(Protocol transport, PortRange(int first, int last), var memberPort)
-            when first == last -> {
-                int to = memberPort.orElse(member.port());
-                addRequest(
-                        Headers.transport(family, transport),
-                        toMember,
-                        new Action.SetField(Headers.destinationPort(transport), to));
-                addReply(
-                        TrafficPriority.SINGLE,
-                        Headers.transport(family, transport).with(Headers.sourcePort(transport), to),
-                        fromVip,
-                        new Action.SetField(Headers.sourcePort(transport), first));
+    @Override
+    public void addPool(ServedPool pool, List<ServedListener> listeners) {
+        SortedMap<Integer, SharedPorts> byPort = new TreeMap<>();
+        for (ServedMember member : pool.members()) {
+            SharedPorts shared = byPort.computeIfAbsent(member.port(), port -> new SharedPorts(port, listeners));
+            SegmentPort segment = intent.segments().get(member.segment());
+            if (segment != null) {
+                listeners.forEach(listener ->
+                        NatMemberFlows.add(listener, pool.id(), member, segment.port(), shared, intent.zones(), flows));
             }
-            case Traffic.Ports(Protocol transport, PortRange(int first, int last), var _) -> {
-                addRequest(Headers.transport(family, transport), toMember);
-                for (PortBlocks.Block block : PortBlocks.of(first, last)) {
-                    addReply(
-                            TrafficPriority.RANGE,
-                            Headers.transport(family, transport)
-                                    .with(Headers.sourcePort(transport), block.port(), block.mask()),
-                            fromVip);
-                }
-            }
-            case Traffic.AllPorts(Protocol transport) -> {
-                addRequest(Headers.transport(family, transport), toMember);
-                addReply(TrafficPriority.ALL_PORTS, Headers.transport(family, transport), fromVip);
-            }
-            case Traffic.Everything() -> {
-                addRequest(Headers.ip(family), toMember);
-                addReply(TrafficPriority.EVERYTHING, Headers.ip(family), fromVip);
-            }
-        }
-    }
-
-    private void addRequest(Match match, Action... actions) {
-        List<Action> all = new ArrayList<>(List.of(actions));
-        boolean first = shared.rank(listener) == 0;
-        if (!first) {
-            all.addAll(SharedPortRequestFlows.prepared());
-            sharedPortFlows().asked();
-        }
-        flows.add(
-                PipelineTable.MEMBER,
-                MEMBER,
-                match.with(Field.REG3, listener.id()).with(Field.REG2, member.id()),
-                Cookie.of(Cookie.Kind.MEMBER, poolId, member.id()),
-                new Instruction.ApplyActions(all),
-                Pipeline.goTo(first ? PipelineTable.TTL : PipelineTable.ASKED_VIP));
-    }
-
-    private SharedPortRequestFlows sharedPortFlows() {
-        return new SharedPortRequestFlows(
-                listener, poolId, member, port, shared.rank(listener), transport(), zones, flows);
-    }
-
-    private Protocol transport() {
-        return listener.traffic().transport().orElseThrow();
-    }
-
-    private void addReply(int priority, Match match, Action... actions) {
-        Match ofMember = Headers.from(match, member.address());
-        Match replies = ofMember.with(Field.IN_PORT, port.number());
-        if (shared.alone(listener)) {
-            flows.add(
-                    PipelineTable.UN_DNAT,
-                    priority,
-                    replies,
-                    Cookie.of(Cookie.Kind.UN_DNAT, poolId, member.id()),
-                    Instruction.ApplyActions.of(actions),
-                    Pipeline.goTo(PipelineTable.RETURN_EGRESS));
-            return;
-        }
-        var replyFlows = new SharedPortReplyFlows(transport(), poolId, member.id(), zones, flows);
-        if (shared.rank(listener) == 0) {
-            replyFlows.first(priority, replies, actions);
-        } else {
-            replyFlows.further(listener.id(), replies, actions);
-            sharedPortFlows().heard(ofMember);
         }
     }
 }

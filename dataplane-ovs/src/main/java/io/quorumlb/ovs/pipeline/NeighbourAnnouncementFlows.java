@@ -40,13 +40,17 @@ final class NeighbourAnnouncementFlows {
     }
 
     private static void add(Port port, SortedSet<IpAddress> addresses, FlowList flows) {
+        if (port.shared()) {
+            // The host receives announcements directly.
+            return;
+        }
         for (IpAddress address : addresses) {
             flows.add(
                     PipelineTable.INGRESS,
                     PRIORITY,
                     announcementMatch(port, address),
                     COOKIE,
-                    Instruction.ApplyActions.of(new Action.Output(port.internal())));
+                    Instruction.ApplyActions.of(new Action.Output(port.internal().orElseThrow())));
         }
     }
 

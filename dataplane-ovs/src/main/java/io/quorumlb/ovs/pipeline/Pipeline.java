@@ -1,5 +1,8 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.net.Forwarding;
+import java.util.Map;
+import java.util.EnumMap;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
@@ -22,18 +25,34 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Builds the flows for a {@link SwitchIntent}. Forwarding is stateless in both directions, so any node can forward any
- * packet.
+ * Builds the flows for a {@link SwitchIntent}. Listeners, slots and egress are the same in all forwarding modes; {@link
+ * ForwardingFlows} adds the rest.
  *
  * <p>Registers: {@code reg0} pool or slot set, {@code reg1} slot, {@code reg2} member, {@code reg3} listener.
  */
 public final class Pipeline {
-    private static final int TTL_EXPIRED_MAX = 1;
-    private static final List<PipelineTable> SHARED_PORT_TABLES =
-            List.of(PipelineTable.ASKED_VIP, PipelineTable.ANSWERING_VIP);
+    /**
+     * The tables of every switch. The others get their miss flows on demand, so that a switch programmed by an older
+     * version keeps its flows unchanged.
+     */
+    private static final List<PipelineTable> BASE_TABLES = List.of(
+            PipelineTable.INGRESS,
+            PipelineTable.LISTENER,
+            PipelineTable.SLOT_FUNCTION,
+            PipelineTable.SLOTS,
+            PipelineTable.HANDOVER,
+            PipelineTable.MEMBER,
+            PipelineTable.UN_DNAT,
+            PipelineTable.TTL,
+            PipelineTable.EGRESS,
+            PipelineTable.RETURN_EGRESS,
+            PipelineTable.ECHO,
+            PipelineTable.ADVERTISEMENT,
+            PipelineTable.FINGERPRINT);
 
     private final SwitchIntent intent;
     private final FlowList flows = new FlowList();
+    private final Map<Forwarding, ForwardingFlows> modes = new EnumMap<>(Forwarding.class);
 
     private Pipeline(SwitchIntent intent) {
         this.intent = intent;
@@ -47,17 +66,17 @@ public final class Pipeline {
      */
     public static List<Flow> flows(SwitchIntent intent) {
         var pipeline = new Pipeline(intent);
-        pipeline.addMisses();
+        BASE_TABLES.forEach(pipeline.flows::addMiss);
         IngressFlows.add(intent, pipeline.flows);
         NeighbourAnnouncementFlows.add(intent, pipeline.flows);
         ResponderFlows.addShared(pipeline.flows);
         ListenerFlows.add(intent, pipeline.flows);
         HandoverFlows.shared(pipeline.flows);
-        NatFlows.addShared(pipeline.flows);
+        modes(intent).forEach(mode -> pipeline.flowsOf(mode).addShared());
         SlotFunctions.fingerprint().forEach(pipeline.flows::add);
         intent.pools().forEach(pipeline::addPool);
         pipeline.addSharedPortMisses();
-        pipeline.addSharedEgress();
+        EgressFlows.addShared(intent, pipeline.flows);
         return pipeline.flows.flows();
     }
 
@@ -95,10 +114,10 @@ public final class Pipeline {
         Iterator<ServedPool> others = after.pools().iterator();
         for (ServedPool pool : sameEnvironment ? before.pools() : List.<ServedPool>of()) {
             ServedPool other = others.next();
-            // The announcement flows for member addresses belong to no pool, and a fallback depends on which pools
-            // exist.
+            // The announcement flows for member addresses and a mode's shared flows belong to no pool, and a fallback
+            // depends on which pools exist.
             if (!pool.equals(other)) {
-                if (other.id() != pool.id() || !locations(pool).equals(locations(other))) {
+                if (other.id() != pool.id() || other.forwarding() != pool.forwarding() || !locations(pool).equals(locations(other))) {
                     return Optional.empty();
                 }
                 changed.add(pool.id());
@@ -121,27 +140,22 @@ public final class Pipeline {
         return IngressFlows.localFlows(port);
     }
 
-    /** Adds an explicit miss flow to each table, so that misses are counted. */
-    private void addMisses() {
-        for (PipelineTable table : PipelineTable.values()) {
-            if (table != PipelineTable.MARKER && !SHARED_PORT_TABLES.contains(table)) {
-                addMiss(table);
-            }
-        }
+    /** Returns the modes whose shared flows the switch needs. Those of {@code nat} are part of every switch. */
+    private static SortedSet<Forwarding> modes(SwitchIntent intent) {
+        SortedSet<Forwarding> used = new TreeSet<>(List.of(Forwarding.NAT));
+        intent.pools().forEach(pool -> used.add(pool.forwarding()));
+        return used;
     }
 
-    /**
-     * These tables are usually empty. Adding their miss flows only on demand lets a switch programmed by an older
-     * version keep its flows unchanged.
-     */
+    private ForwardingFlows flowsOf(Forwarding mode) {
+        return modes.computeIfAbsent(mode, _ -> ForwardingFlows.of(mode, intent, flows));
+    }
+
     private void addSharedPortMisses() {
         if (flows.uses(PipelineTable.ANSWERING_VIP)) {
-            SHARED_PORT_TABLES.forEach(this::addMiss);
+            flows.addMiss(PipelineTable.ASKED_VIP);
+            flows.addMiss(PipelineTable.ANSWERING_VIP);
         }
-    }
-
-    private void addMiss(PipelineTable table) {
-        flows.add(table, 0, Match.of(), Cookie.of(Cookie.Kind.MISS, 0, table.id()));
     }
 
     private void addPool(ServedPool pool) {
@@ -154,80 +168,9 @@ public final class Pipeline {
                         : SlotFunctions.flow(intent.slotFunction(), pool, listener)));
         SlotSets.add(pool, listeners, flows);
         HandoverFlows.add(pool, listeners, intent.datapath(), intent.zones(), flows);
-        SortedMap<Integer, SharedPorts> shared = new TreeMap<>();
-        pool.members()
-                .forEach(member -> addMember(
-                        pool,
-                        member,
-                        listeners,
-                        shared.computeIfAbsent(member.port(), port -> new SharedPorts(port, listeners))));
+        flowsOf(pool.forwarding()).addPool(pool, listeners);
+        EgressFlows.addMembers(intent, pool, flows);
         flows.add(GenerationMarker.flow(pool));
-    }
-
-    private void addMember(ServedPool pool, ServedMember member, List<ServedListener> listeners, SharedPorts shared) {
-        SegmentPort segment = intent.segments().get(member.segment());
-        if (segment == null) {
-            return;
-        }
-        Port port = segment.port();
-        listeners.forEach(listener -> NatFlows.add(listener, pool.id(), member, port, shared, intent.zones(), flows));
-        Match ofMember = Match.of().with(Field.REG2, member.id());
-        Optional<MacAddress> mac = member.mac();
-        if (mac.isEmpty()) {
-            flows.add(PipelineTable.EGRESS, 100, ofMember, Cookie.of(Cookie.Kind.NO_MAC, pool.id(), member.id()));
-            return;
-        }
-        flows.add(
-                PipelineTable.EGRESS,
-                100,
-                ofMember,
-                Cookie.of(Cookie.Kind.EGRESS, pool.id(), member.id()),
-                Instruction.ApplyActions.of(
-                        new Action.SetField(Field.ETH_SRC, port.mac().value()),
-                        new Action.SetField(Field.ETH_DST, mac.get().value()),
-                        new Action.Output(port.number())));
-    }
-
-    /** Adds the egress flows that all pools share. */
-    private void addSharedEgress() {
-        for (IpFamily family : IpFamily.values()) {
-            dropExpired(PipelineTable.TTL, family);
-            dropExpired(PipelineTable.RETURN_EGRESS, family);
-            flows.add(
-                    PipelineTable.TTL,
-                    10,
-                    Headers.ip(family),
-                    Cookie.of(Cookie.Kind.EGRESS, 0, 0),
-                    Instruction.ApplyActions.of(new Action.DecTtl()),
-                    goTo(PipelineTable.EGRESS));
-            addReturnEgress(family);
-        }
-    }
-
-    private void addReturnEgress(IpFamily family) {
-        Optional<MacAddress> router = intent.nextHop(family);
-        if (router.isEmpty()) {
-            flows.add(PipelineTable.RETURN_EGRESS, 100, Headers.ip(family), Cookie.of(Cookie.Kind.NO_MAC, 0, 0));
-            return;
-        }
-        flows.add(
-                PipelineTable.RETURN_EGRESS,
-                100,
-                Headers.ip(family),
-                Cookie.of(Cookie.Kind.EGRESS, 0, 0),
-                Instruction.ApplyActions.of(
-                        new Action.DecTtl(),
-                        new Action.SetField(Field.ETH_SRC, intent.uplink().mac().value()),
-                        new Action.SetField(Field.ETH_DST, router.get().value()),
-                        new Action.Output(intent.uplink().number())));
-    }
-
-    /** Drops expired packets explicitly, because dec_ttl would send them through the switch's slow path. */
-    private void dropExpired(PipelineTable table, IpFamily family) {
-        for (int ttl = 0; ttl <= TTL_EXPIRED_MAX; ttl++) {
-            flows.add(
-                    table, 200, Headers.ip(family).with(Field.IP_TTL, ttl), Cookie.of(Cookie.Kind.TTL, 0, table.id()));
-        }
     }
 
     static Instruction goTo(PipelineTable table) {

@@ -85,15 +85,29 @@ final class ResponderFlows {
                 }
             }
         }
-        IpFamily family = address.family();
+        addEchoRequest(port, address, flows);
+    }
+
+    /** Adds the flow that passes echo requests for an address to the echo responder. */
+    static void addEchoRequest(Port port, IpAddress address, FlowList flows) {
         flows.add(
                 PipelineTable.INGRESS,
                 ECHO,
-                Headers.unfragmented(Headers.to(IngressFlows.icmpToNode(port, family), address))
-                        .with(icmpType(family), echoRequest(family))
-                        .with(icmpCode(family), 0),
+                echoRequest(port, address),
                 ECHO_COOKIE,
                 Pipeline.goTo(PipelineTable.ECHO));
+    }
+
+    /** Drops echo requests for a VIP that another node owns. Other ICMP to the VIP still reaches table 30. */
+    static void dropEchoRequest(Port port, IpAddress vip, FlowList flows) {
+        flows.add(PipelineTable.INGRESS, ECHO, echoRequest(port, vip), Cookie.of(Cookie.Kind.NOT_OURS, 0, 0));
+    }
+
+    private static Match echoRequest(Port port, IpAddress address) {
+        IpFamily family = address.family();
+        return Headers.unfragmented(Headers.to(IngressFlows.icmpToNode(port, family), address))
+                .with(icmpType(family), echoRequest(family))
+                .with(icmpCode(family), 0);
     }
 
     /** Adds the ARP responder for an address on a port. */

@@ -1,5 +1,8 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.InterfacePrefix;
+import java.util.OptionalInt;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.SlotFunction;
@@ -84,6 +87,11 @@ public record SwitchIntent(
         return new SwitchIntent(uplink, nextHops, segments, listeners, pools, routers, other, datapath, zones);
     }
 
+    /** Returns this intent with other segments. */
+    public SwitchIntent withSegments(SortedMap<String, SegmentPort> other) {
+        return new SwitchIntent(uplink, nextHops, other, listeners, pools, routers, slotFunction, datapath, zones);
+    }
+
     /** Returns this intent with other listeners and pools. */
     public SwitchIntent with(List<ServedListener> otherListeners, List<ServedPool> otherPools) {
         return new SwitchIntent(
@@ -100,17 +108,41 @@ public record SwitchIntent(
         return Optional.ofNullable(nextHops.get(family));
     }
 
+    /** Returns the segment whose prefix contains an owned VIP; empty for a VIP that BGP announces. */
+    public Optional<SegmentPort> segmentOf(IpAddress vip) {
+        return segments.values().stream()
+                .filter(segment -> segment.vips().containsKey(vip))
+                .findFirst();
+    }
+
+    /** Returns the port on which a VIP's requests arrive: its segment's for an owned VIP, otherwise the uplink. */
+    public Port portOf(IpAddress vip) {
+        return segmentOf(vip).map(SegmentPort::port).orElse(uplink);
+    }
+
     /**
-     * The switch's attachment to a network.
+     * The switch's attachment to a network. The uplink and a segment may be the same port.
      *
      * @param number OpenFlow port towards the network
-     * @param internal OpenFlow port of the node's internal interface in that network
+     * @param internal OpenFlow port of the node's internal interface in that network; empty on a shared link, where the
+     *     host keeps its own stack and the switch receives only what the tc filters redirect
      * @param mac the node's MAC address
-     * @param addresses the node's local addresses of both families, including IPv6 link-local ones
+     * @param addresses the node's local addresses of both families, including IPv6 link-local ones; no flow names those
+     *     of a shared link
      */
-    public record Port(int number, int internal, MacAddress mac, SortedSet<IpAddress> addresses) {
+    public record Port(int number, OptionalInt internal, MacAddress mac, SortedSet<IpAddress> addresses) {
         public Port {
             addresses = Collections.unmodifiableSortedSet(new TreeSet<>(addresses));
+        }
+
+        /** Creates the port of a dedicated link, which has an internal port. */
+        public Port(int number, int internal, MacAddress mac, SortedSet<IpAddress> addresses) {
+            this(number, OptionalInt.of(internal), mac, addresses);
+        }
+
+        /** Returns true if the switch shares the link with the host's own stack. */
+        public boolean shared() {
+            return internal.isEmpty();
         }
     }
 
@@ -118,14 +150,109 @@ public record SwitchIntent(
      * A segment's port.
      *
      * @param port the switch's attachment to the segment
-     * @param gateways the gateway addresses that this node owns here, of both families; members route their replies
-     *     through them
+     * @param gateways the gateway and source addresses that this node currently responds for, of both families
+     * @param sources this node's own gateway and source addresses, even while another node responds for them
+     * @param relayed the other nodes' addresses among the gateways, each with the MAC address of its preferred owner
+     * @param vips all owned VIPs of the segment, whichever node owns them
+     * @param yielded the VIPs of this node for which the switch has received a peer's claim with a higher revision
+     * @param peers the other nodes' MAC addresses in the segment
+     * @param router the MAC address of the segment's router, by address family; absent if there is none or it is
+     *     unresolved
+     * @param prefixes the segment's prefix, by address family
      */
-    public record SegmentPort(Port port, SortedSet<IpAddress> gateways) {
+    public record SegmentPort(
+            Port port,
+            SortedSet<IpAddress> gateways,
+            SortedSet<IpAddress> sources,
+            SortedMap<IpAddress, MacAddress> relayed,
+            SortedMap<IpAddress, SegmentVip> vips,
+            SortedSet<IpAddress> yielded,
+            SortedSet<MacAddress> peers,
+            SortedMap<IpFamily, MacAddress> router,
+            SortedMap<IpFamily, InterfacePrefix> prefixes) {
         public SegmentPort {
             gateways = Collections.unmodifiableSortedSet(new TreeSet<>(gateways));
+            sources = Collections.unmodifiableSortedSet(new TreeSet<>(sources));
+            relayed = Collections.unmodifiableSortedMap(new TreeMap<>(relayed));
+            vips = Collections.unmodifiableSortedMap(new TreeMap<>(vips));
+            yielded = Collections.unmodifiableSortedSet(new TreeSet<>(yielded));
+            peers = Collections.unmodifiableSortedSet(new TreeSet<>(peers));
+            router = Collections.unmodifiableSortedMap(new TreeMap<>(router));
+            prefixes = Collections.unmodifiableSortedMap(new TreeMap<>(prefixes));
+        }
+
+        /** Creates a segment that has only gateway addresses. */
+        public SegmentPort(Port port, SortedSet<IpAddress> gateways) {
+            this(
+                    port,
+                    gateways,
+                    new TreeSet<>(),
+                    new TreeMap<>(),
+                    new TreeMap<>(),
+                    new TreeSet<>(),
+                    new TreeSet<>(),
+                    new TreeMap<>(),
+                    new TreeMap<>());
+        }
+
+        /** Returns true if the switch responds to ARP or neighbour discovery for the owned VIP. */
+        public boolean answers(IpAddress vip) {
+            SegmentVip ownership = vips.get(vip);
+            return ownership != null && ownership.owner() && !yielded.contains(vip);
+        }
+
+        /**
+         * Returns true if the other nodes test this switch with echo requests to its own gateway address. It then
+         * responds to them even while that address has failed over.
+         */
+        public boolean probedByEcho() {
+            return port.shared() || !vips.isEmpty();
+        }
+
+        public SegmentPort withGateways(SortedSet<IpAddress> other) {
+            return new SegmentPort(port, other, sources, relayed, vips, yielded, peers, router, prefixes);
+        }
+
+        public SegmentPort withSources(SortedSet<IpAddress> other) {
+            return new SegmentPort(port, gateways, other, relayed, vips, yielded, peers, router, prefixes);
+        }
+
+        public SegmentPort withRelayed(SortedMap<IpAddress, MacAddress> other) {
+            return new SegmentPort(port, gateways, sources, other, vips, yielded, peers, router, prefixes);
+        }
+
+        public SegmentPort withVips(SortedMap<IpAddress, SegmentVip> other) {
+            return new SegmentPort(port, gateways, sources, relayed, other, yielded, peers, router, prefixes);
+        }
+
+        public SegmentPort withYielded(SortedSet<IpAddress> other) {
+            return new SegmentPort(port, gateways, sources, relayed, vips, other, peers, router, prefixes);
+        }
+
+        public SegmentPort withPeers(SortedSet<MacAddress> other) {
+            return new SegmentPort(port, gateways, sources, relayed, vips, yielded, other, router, prefixes);
+        }
+
+        public SegmentPort withRouter(SortedMap<IpFamily, MacAddress> other) {
+            return new SegmentPort(port, gateways, sources, relayed, vips, yielded, peers, other, prefixes);
+        }
+
+        public SegmentPort withPrefixes(SortedMap<IpFamily, InterfacePrefix> other) {
+            return new SegmentPort(port, gateways, sources, relayed, vips, yielded, peers, router, other);
         }
     }
+
+    /**
+     * The committed ownership of a VIP inside a segment's prefix. Every node forwards its packets; only the owner
+     * responds to ARP, neighbour discovery and echo requests.
+     *
+     * @param owner whether this node is the owner and the VIP is active
+     * @param revision the ownership revision, below 2^32; 0 while the VIP has no owner
+     * @param ownerMac the owner's MAC address, if it is committed
+     * @param previousMac the previous owner's MAC address after a planned move
+     */
+    public record SegmentVip(
+            boolean owner, long revision, Optional<MacAddress> ownerMac, Optional<MacAddress> previousMac) {}
 
     /**
      * A listener.
@@ -138,6 +265,7 @@ public record SwitchIntent(
      * @param whenEmpty the policy while the pool is empty
      * @param fallback ID of the fallback pool, if any
      * @param remembered whether the switch tracks its UDP flows at all times
+     * @param connectionRate the limit on new connections per second at this node; 0 for none
      */
     public record ServedListener(
             int id,
@@ -147,7 +275,26 @@ public record SwitchIntent(
             HashFields hash,
             EmptyPolicy whenEmpty,
             Optional<Integer> fallback,
-            boolean remembered) {
+            boolean remembered,
+            int connectionRate) {
+        /** Creates a listener without a connection rate limit. */
+        public ServedListener(
+                int id,
+                int poolId,
+                IpAddress vip,
+                Traffic traffic,
+                HashFields hash,
+                EmptyPolicy whenEmpty,
+                Optional<Integer> fallback,
+                boolean remembered) {
+            this(id, poolId, vip, traffic, hash, whenEmpty, fallback, remembered, 0);
+        }
+
+        /** Returns this listener with another connection rate limit. */
+        public ServedListener withConnectionRate(int perSecond) {
+            return new ServedListener(id, poolId, vip, traffic, hash, whenEmpty, fallback, remembered, perSecond);
+        }
+
         /** Returns true if the listener matches UDP packets. */
         boolean matchesUdp() {
             return traffic.transport()
@@ -185,6 +332,7 @@ public record SwitchIntent(
      * @param failOpen slot to member over all enabled members; present if a listener needs it
      * @param status whether its listeners use its slots
      * @param handover the connection handover state; empty if the pool does not use conntrack
+     * @param forwarding how packets reach the members
      */
     public record ServedPool(
             int id,
@@ -194,9 +342,28 @@ public record SwitchIntent(
             List<ServedMember> members,
             Optional<SlotTable> failOpen,
             PoolStatus status,
-            Optional<Handover> handover) {
+            Optional<Handover> handover,
+            Forwarding forwarding) {
         public ServedPool {
             members = List.copyOf(members);
+        }
+
+        /** Creates a pool in {@code nat} mode. */
+        public ServedPool(
+                int id,
+                long generation,
+                Digest digest,
+                SlotTable table,
+                List<ServedMember> members,
+                Optional<SlotTable> failOpen,
+                PoolStatus status,
+                Optional<Handover> handover) {
+            this(id, generation, digest, table, members, failOpen, status, handover, Forwarding.NAT);
+        }
+
+        /** Returns this pool with another forwarding mode. */
+        public ServedPool with(Forwarding other) {
+            return new ServedPool(id, generation, digest, table, members, failOpen, status, handover, other);
         }
 
         /** Returns this pool with other members. The connections of removed members are released. */
@@ -212,12 +379,12 @@ public record SwitchIntent(
                     others,
                     failOpen,
                     status,
-                    removed.isEmpty() ? handover : handover.map(slots -> slots.without(removed, table)));
+                    removed.isEmpty() ? handover : handover.map(slots -> slots.without(removed, table)), forwarding);
         }
 
         /** Returns this pool with a handover. */
         public ServedPool with(Handover slots) {
-            return new ServedPool(id, generation, digest, table, members, failOpen, status, Optional.of(slots));
+            return new ServedPool(id, generation, digest, table, members, failOpen, status, Optional.of(slots), forwarding);
         }
     }
 
@@ -228,7 +395,7 @@ public record SwitchIntent(
      * @param address its address
      * @param port its port, used by single-port listeners that set no member port
      * @param segment name of its segment
-     * @param mac its MAC address; empty while it is unresolved
+     * @param mac the MAC address of the member, or of the router that leads to it; empty while it is unresolved
      */
     public record ServedMember(int id, IpAddress address, int port, String segment, Optional<MacAddress> mac) {}
 }
