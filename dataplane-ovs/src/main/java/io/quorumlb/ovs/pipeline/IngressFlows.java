@@ -48,7 +48,9 @@ final class IngressFlows {
         ingress.addLocal(uplink);
         SortedSet<IpAddress> vips = new TreeSet<>();
         intent.listeners().stream().map(ServedListener::vip).forEach(vips::add);
-        intent.segments().values().forEach(segment -> vips.removeAll(segment.vips().keySet()));
+        intent.segments()
+                .values()
+                .forEach(segment -> vips.removeAll(segment.vips().keySet()));
         for (IpAddress vip : vips) {
             ResponderFlows.addForAddress(uplink, vip, ResponderFlows.NeighbourRole.HOST, intent.datapath(), flows);
             ingress.addVip(uplink, vip);

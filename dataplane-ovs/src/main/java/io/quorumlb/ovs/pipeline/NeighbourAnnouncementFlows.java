@@ -50,7 +50,8 @@ final class NeighbourAnnouncementFlows {
                     PRIORITY,
                     announcementMatch(port, address),
                     COOKIE,
-                    Instruction.ApplyActions.of(new Action.Output(port.internal().orElseThrow())));
+                    Instruction.ApplyActions.of(
+                            new Action.Output(port.internal().orElseThrow())));
         }
     }
 

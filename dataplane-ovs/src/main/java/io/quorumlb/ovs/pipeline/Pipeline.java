@@ -1,27 +1,18 @@
 package io.quorumlb.ovs.pipeline;
 
 import io.quorumlb.net.Forwarding;
-import java.util.Map;
-import java.util.EnumMap;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.net.IpFamily;
-import io.quorumlb.net.MacAddress;
-import io.quorumlb.ovs.flow.Action;
-import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.Instruction;
-import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
-import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
-import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -117,7 +108,9 @@ public final class Pipeline {
             // The announcement flows for member addresses and a mode's shared flows belong to no pool, and a fallback
             // depends on which pools exist.
             if (!pool.equals(other)) {
-                if (other.id() != pool.id() || other.forwarding() != pool.forwarding() || !locations(pool).equals(locations(other))) {
+                if (other.id() != pool.id()
+                        || other.forwarding() != pool.forwarding()
+                        || !locations(pool).equals(locations(other))) {
                     return Optional.empty();
                 }
                 changed.add(pool.id());

@@ -1,13 +1,12 @@
 package io.quorumlb.ovs.pipeline;
 
-import io.quorumlb.net.Forwarding;
-import io.quorumlb.net.InterfacePrefix;
-import java.util.OptionalInt;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
@@ -18,6 +17,7 @@ import io.quorumlb.ovs.flow.DatapathType;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -379,12 +379,14 @@ public record SwitchIntent(
                     others,
                     failOpen,
                     status,
-                    removed.isEmpty() ? handover : handover.map(slots -> slots.without(removed, table)), forwarding);
+                    removed.isEmpty() ? handover : handover.map(slots -> slots.without(removed, table)),
+                    forwarding);
         }
 
         /** Returns this pool with a handover. */
         public ServedPool with(Handover slots) {
-            return new ServedPool(id, generation, digest, table, members, failOpen, status, Optional.of(slots), forwarding);
+            return new ServedPool(
+                    id, generation, digest, table, members, failOpen, status, Optional.of(slots), forwarding);
         }
     }
 

@@ -1,0 +1,206 @@
+"""A client and server on one host. Reads one command per line and prints one line for each.
+
+usage: flat_host.py NAME
+
+serve PORT                                  serves TCP and UDP on all addresses of both families
+open ADDRESS PORT SECONDS [SOURCE_PORT]     opens a TCP connection; prints its ID and the server's greeting
+echo ID BYTES SECONDS                       sends bytes on a connection and reads them back
+close ID                                    resets a connection
+udp ADDRESS PORT BYTES SECONDS [SOURCE_PORT]  sends a datagram; prints 0 and the server's greeting
+ping ADDRESS SECONDS                        sends an echo request
+resolve ADDRESS COUNT SECONDS               sends one ARP request or solicitation; prints the MAC addresses that respond
+send HEX                                    sends a frame
+
+A greeting is: server name, server address, client address and client port, as the server sees them.
+A command that fails prints "error" and the name of the exception.
+"""
+import contextlib
+import os
+import socket
+import struct
+import sys
+import threading
+import time
+
+NAME = sys.argv[1]
+DEVICE = "eth0"
+IP_PKTINFO = 8
+# How long "resolve" listens for further responses after the expected ones.
+SETTLE_SECONDS = 0.3 * float(os.environ.get("SLOWNESS", "1"))
+connections = []
+
+
+def family(address):
+    return socket.AF_INET6 if ":" in address else socket.AF_INET
+
+
+def background(work, *arguments):
+    threading.Thread(target=work, args=arguments, daemon=True).start()
+
+
+def greeting(own, peer):
+    return f"{NAME} {own} {peer[0]} {peer[1]}\n".encode()
+
+
+def serve_connection(connection, peer):
+    with contextlib.suppress(OSError), connection:
+        connection.sendall(greeting(connection.getsockname()[0], peer))
+        while data := connection.recv(65536):
+            connection.sendall(data)
+
+
+def accept(listener):
+    while True:
+        background(serve_connection, *listener.accept())
+
+
+def serve_datagrams(sock):
+    while True:
+        with contextlib.suppress(OSError):
+            data, [(level, kind, info)], _, peer = sock.recvmsg(65536, 64)
+            own = info[8:12] if sock.family == socket.AF_INET else info[:16]
+            # The response must come from the address that the client called.
+            source = bytes(4) + own + bytes(4) if sock.family == socket.AF_INET else own + bytes(4)
+            response = greeting(socket.inet_ntop(sock.family, own), peer).ljust(len(data))
+            sock.sendmsg([response], [(level, kind, source)], 0, peer)
+
+
+def serve(port):
+    for version in socket.AF_INET, socket.AF_INET6:
+        background(accept, socket.create_server(("", int(port)), family=version, backlog=1024))
+        sock = socket.socket(version, socket.SOCK_DGRAM)
+        if version == socket.AF_INET:
+            sock.setsockopt(socket.IPPROTO_IP, IP_PKTINFO, 1)
+        else:
+            sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 1)
+            sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_RECVPKTINFO, 1)
+        sock.bind(("", int(port)))
+        background(serve_datagrams, sock)
+
+
+def connected(kind, address, port, seconds, source_port):
+    sock = socket.socket(family(address), kind)
+    try:
+        sock.settimeout(float(seconds))
+        sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        sock.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        if int(source_port):
+            sock.bind(("", int(source_port)))
+        sock.connect((address, int(port)))
+        return sock
+    except OSError:
+        sock.close()
+        raise
+
+
+def receive(sock, size):
+    data = sock.recv(size)
+    if not data:
+        raise EOFError
+    return data
+
+
+def open_connection(address, port, seconds, source_port=0):
+    sock = connected(socket.SOCK_STREAM, address, port, seconds, source_port)
+    connections.append(sock)
+    return f"{len(connections)} {receive(sock, 200).decode().strip()}"
+
+
+def echo(number, size, seconds):
+    sock, left = connections[int(number) - 1], int(size)
+    sock.settimeout(float(seconds))
+    failures = []
+
+    def send():
+        try:
+            sock.sendall(bytes(int(size)))
+        except OSError as failure:
+            failures.append(failure)
+
+    background(send)
+    try:
+        while left:
+            left -= len(receive(sock, min(left, 65536)))
+    except EOFError:
+        # The sending thread may have consumed the connection's error.
+        raise (failures[0] if failures else EOFError()) from None
+
+
+def close(number):
+    connections[int(number) - 1].close()
+
+
+def udp(address, port, size, seconds, source_port=0):
+    with connected(socket.SOCK_DGRAM, address, port, seconds, source_port) as sock:
+        sock.send(bytes(int(size)))
+        return f"0 {sock.recv(65536).decode().strip()}"
+
+
+def checksum(data):
+    total = sum(struct.unpack(f"!{len(data) // 2}H", data))
+    return struct.pack("!H", 0xFFFF - total % 0xFFFF)
+
+
+def ping(address, seconds):
+    v4 = family(address) == socket.AF_INET
+    with socket.socket(family(address), socket.SOCK_RAW, 1 if v4 else 58) as sock:
+        sock.settimeout(float(seconds))
+        sock.connect((address, 0))
+        kind, body = bytes([8 if v4 else 128, 0]), os.urandom(12)
+        sock.send(kind + checksum(kind + body) + body)
+        while not sock.recv(200).endswith(body):
+            pass
+
+
+def packet_socket(ether_type):
+    sock = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, 0)
+    sock.bind((DEVICE, ether_type))
+    return sock
+
+
+def neighbour_request(address, mac):
+    """Returns a request and a test for its responses."""
+    target = socket.inet_pton(family(address), address)
+    with connected(socket.SOCK_DGRAM, address, 9, 1, 0) as route:
+        source = socket.inet_pton(family(address), route.getsockname()[0])
+    if family(address) == socket.AF_INET:
+        request = b"\xff" * 6 + mac + bytes.fromhex("08060001080006040001") + mac + source + bytes(6) + target
+        return request, lambda frame: frame[21] == 2 and frame[28:32] == target
+    group = socket.inet_pton(socket.AF_INET6, "ff02::1:ff00:0")[:13] + target[13:]
+    body = bytes(4) + target + b"\1\1" + mac
+    message = b"\x87\0" + checksum(source + group + bytes.fromhex("0020003a8700") + body) + body
+    request = b"\x33\x33" + group[12:] + mac + bytes.fromhex("86dd6000000000203aff") + source + group + message
+    return request, lambda frame: frame[20] == 58 and frame[54] == 136 and frame[62:78] == target
+
+
+def resolve(address, count, seconds):
+    with packet_socket(0x0806 if family(address) == socket.AF_INET else 0x86DD) as sock:
+        request, responds = neighbour_request(address, sock.getsockname()[4])
+        sock.send(request)
+        macs = set()
+        end = time.monotonic() + (float(seconds) if int(count) else SETTLE_SECONDS)
+        with contextlib.suppress(TimeoutError):
+            while (left := end - time.monotonic()) > 0:
+                sock.settimeout(left)
+                frame = sock.recv(2048)
+                if responds(frame):
+                    macs.add(frame[6:12].hex(":"))
+                    if len(macs) == int(count):
+                        end = time.monotonic() + SETTLE_SECONDS
+        return " ".join(sorted(macs))
+
+
+def send(frame):
+    with packet_socket(0) as sock:
+        sock.send(bytes.fromhex(frame))
+
+
+COMMANDS = {"serve": serve, "open": open_connection, "echo": echo, "close": close, "udp": udp, "ping": ping,
+            "resolve": resolve, "send": send}
+for line in sys.stdin:
+    command, *words = line.split()
+    try:
+        result = COMMANDS[command](*words)
+        print("ok" if result is None else result, flush=True)
+    except (OSError, EOFError) as error:
+        print("error", type(error).__name__, flush=True)
