@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.monitor.HealthMonitor;
+import io.quorumlb.net.Forwarding;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,6 +22,8 @@ public final class PoolFields {
             new ObjectField<>("min_eligible", "min-eligible", Pool::minEligible, Pool::withMinEligible);
     public static final ObjectField<Pool, Optional<FollowedPool>> FOLLOW =
             new ObjectField<>("follow,port", "followed pool", Pool::follow, Pool::withFollow);
+    public static final ObjectField<Pool, Forwarding> FORWARDING =
+            new ObjectField<>("forwarding", "forwarding mode", Pool::forwarding, Pool::withForwarding);
     public static final ObjectField<Pool, Labels> LABELS = new ObjectField<>(
             "labels",
             "labels",
@@ -28,7 +31,8 @@ public final class PoolFields {
             (pool, labels) -> pool.withMeta(pool.meta().withLabels(labels)));
 
     /** All fields, in the order in which an update applies them. */
-    public static final List<ObjectField<Pool, ?>> ALL = List.of(MONITOR, GUARDS, MIN_ELIGIBLE, FOLLOW, LABELS);
+    public static final List<ObjectField<Pool, ?>> ALL =
+            List.of(MONITOR, GUARDS, MIN_ELIGIBLE, FOLLOW, FORWARDING, LABELS);
 
     private PoolFields() {}
 }

@@ -82,13 +82,13 @@ public sealed interface Command {
     record CreateSegment(Segment segment) implements Edit {}
 
     /**
-     * Replaces a segment's gateway addresses, and adds or removes an address family.
+     * Replaces a segment's gateways, routers and source addresses, and adds or removes an address family.
      *
      * @param segment identified by name; existing prefixes cannot change, and the ID and labels are ignored
      */
     record SetSegmentGateways(Segment segment) implements Edit {}
 
-    /** Removes a segment that has no members. */
+    /** Removes a segment that has no members or VIPs. */
     record DeleteSegment(String name) implements Edit {}
 
     /** Adds a pool. */

@@ -85,6 +85,8 @@ final class ConfigTransaction {
         final SortedMap<Integer, ObjectRef> members = new TreeMap<>();
         final SortedMap<Integer, ObjectRef> listeners = new TreeMap<>();
         final SortedMap<Integer, ObjectRef> loadBalancers = new TreeMap<>();
+        /** Pools whose forwarding mode or probe address changed. */
+        final SortedMap<Integer, ObjectRef> modes = new TreeMap<>();
         /** Pools that were linked to another pool. */
         final SortedMap<Integer, ObjectRef> relinked = new TreeMap<>();
         /** The first member edit of each pool that was linked at the time of the edit. */
@@ -302,6 +304,11 @@ final class ConfigTransaction {
         } else {
             touched.relinked.remove(pool.id());
         }
+    }
+
+    /** Records that a pool's forwarding mode or probe address changed, so that its members and listeners are checked. */
+    void touchMode(Pool pool) {
+        touched.modes.put(pool.id(), subject);
     }
 
     /** Replaces a pool whose table or pending upgrade changed. */

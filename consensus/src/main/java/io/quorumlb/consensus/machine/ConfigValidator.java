@@ -52,12 +52,13 @@ final class ConfigValidator {
      */
     static Optional<ValidationError> validate(ConfigTransaction transaction, Model next) {
         var validator = new ConfigValidator(transaction, next);
-        var segments = new SegmentIndex(next);
-        return SegmentEdits.validate(transaction, next, segments)
+        return SegmentEdits.validate(transaction, next)
                 .or(validator::checkDeleted)
+                .or(() -> AddressChecks.validate(transaction, next))
+                .or(() -> ForwardingChecks.validate(transaction, next))
                 .or(() -> MemberChecks.validate(transaction, next))
-                .or(() -> ListenerEdits.validate(transaction, next, segments))
-                .or(() -> LoadBalancerEdits.validate(transaction, next, segments))
+                .or(() -> ListenerEdits.validate(transaction, next))
+                .or(() -> LoadBalancerEdits.validate(transaction, next))
                 .or(() -> AddressFamilyChecks.validate(transaction, next))
                 .or(validator::checkPairs)
                 .or(validator::checkReplyKeys)
@@ -115,13 +116,14 @@ final class ConfigValidator {
     }
 
     private Optional<ValidationError> checkReplyKeys() {
-        if (touched.listeners.isEmpty() && touched.members.isEmpty()) {
+        if (touched.listeners.isEmpty() && touched.members.isEmpty() && touched.modes.isEmpty()) {
             return Optional.empty();
         }
         return ReplyKey.findConflict(
                         next,
                         key -> touched.listeners.containsKey(key.listener().id())
-                                || touched.members.containsKey(key.member().id()),
+                                || touched.members.containsKey(key.member().id())
+                                || touched.modes.containsKey(key.member().poolId()),
                         sharingMax,
                         transaction::checkpoint)
                 .map(this::toError);
@@ -137,6 +139,14 @@ final class ConfigValidator {
                                 touched.members.get(conflict.one().member().id()))
                         .map(subject -> new ValidationError(
                                 subject, Rejections.invalid("member.address", conflict.describe()))))
+                .or(() -> Optional.ofNullable(
+                                touched.modes.get(conflict.one().member().poolId()))
+                        .map(subject -> new ValidationError(
+                                subject,
+                                Rejections.invalid(
+                                        "pool.forwarding",
+                                        "with forwarding nat, %s; source_nat has no such limit"
+                                                .formatted(conflict.describe())))))
                 .orElseThrow();
     }
 

@@ -8,7 +8,6 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.ReplyKey;
-import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.PortRange;
@@ -76,8 +75,8 @@ final class ListenerEdits {
         return Rejections.notFound("listener.name", "listener '%s'".formatted(name));
     }
 
-    /** Returns the first new or changed listener that conflicts with a segment, another listener or a pool. */
-    static Optional<ValidationError> validate(ConfigTransaction transaction, Model next, SegmentIndex segments) {
+    /** Returns the first new or changed listener that conflicts with another listener or a pool. */
+    static Optional<ValidationError> validate(ConfigTransaction transaction, Model next) {
         if (transaction.touched().listeners.isEmpty()) {
             return Optional.empty();
         }
@@ -89,7 +88,7 @@ final class ListenerEdits {
         return transaction.firstError(
                 transaction.touched().listeners,
                 next.listeners(),
-                listener -> check(next, segments, groups.getOrDefault(PortGroup.of(listener), List.of()), listener));
+                listener -> check(next, groups.getOrDefault(PortGroup.of(listener), List.of()), listener));
     }
 
     /**
@@ -114,29 +113,24 @@ final class ListenerEdits {
         }
     }
 
-    private static Optional<Rejected> check(
-            Model next, SegmentIndex segments, List<Listener> group, Listener listener) {
+    private static Optional<Rejected> check(Model next, List<Listener> group, Listener listener) {
         List<Listener> others =
                 group.stream().filter(other -> other.id() != listener.id()).toList();
-        return checkVip(segments, listener)
+        return checkVip(listener)
                 .or(() -> checkAffinity(listener))
                 .or(() -> checkOverlap(others, listener))
                 .or(() -> checkRangeCount(others, listener))
                 .or(() -> checkFallback(next, listener));
     }
 
-    private static Optional<Rejected> checkVip(SegmentIndex segments, Listener listener) {
+    private static Optional<Rejected> checkVip(Listener listener) {
         if (!listener.vip().routable()) {
             return Optional.of(Rejections.invalid(
                     "listener.vip",
                     "VIP %s is unspecified, loopback, link-local, multicast or reserved: a routable unicast address expected"
                             .formatted(listener.vip())));
         }
-        Optional<Segment> inside = segments.containing(listener.vip());
-        return inside.map(segment -> Rejections.invalid(
-                "listener.vip",
-                "VIP %s is inside segment '%s' (%s): a VIP must be outside every segment"
-                        .formatted(listener.vip(), segment.name(), segment.prefixes())));
+        return Optional.empty();
     }
 
     private static Optional<Rejected> checkAffinity(Listener listener) {

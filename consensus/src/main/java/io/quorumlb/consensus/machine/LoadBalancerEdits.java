@@ -6,7 +6,6 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
-import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
 import java.util.Comparator;
 import java.util.Optional;
@@ -61,7 +60,7 @@ final class LoadBalancerEdits {
     }
 
     /** Returns the first conflict among the touched load balancers and the listeners on their VIPs. */
-    static Optional<ValidationError> validate(ConfigTransaction transaction, Model next, SegmentIndex segments) {
+    static Optional<ValidationError> validate(ConfigTransaction transaction, Model next) {
         ConfigTransaction.Touched touched = transaction.touched();
         if (touched.loadBalancers.isEmpty() && touched.listeners.isEmpty()) {
             return Optional.empty();
@@ -82,10 +81,7 @@ final class LoadBalancerEdits {
             }
         }
         return transaction
-                .firstError(
-                        touched.loadBalancers,
-                        next.loadBalancers(),
-                        loadBalancer -> check(next, segments, loadBalancer))
+                .firstError(touched.loadBalancers, next.loadBalancers(), loadBalancer -> check(next, loadBalancer))
                 .or(() -> transaction.firstError(
                         touched.listeners, next.listeners(), listener -> checkListener(owners, next, listener)));
     }
@@ -96,7 +92,7 @@ final class LoadBalancerEdits {
                 it -> Optional.ofNullable(subjects.get(id)).map(subject -> new ValidationError(subject, it)));
     }
 
-    private static Optional<Rejected> check(Model next, SegmentIndex segments, LoadBalancer loadBalancer) {
+    private static Optional<Rejected> check(Model next, LoadBalancer loadBalancer) {
         return loadBalancer.vips().stream()
                 .filter(vip -> !vip.routable())
                 .findFirst()
@@ -104,22 +100,8 @@ final class LoadBalancerEdits {
                         "load_balancer.vip",
                         "VIP %s is unspecified, loopback, link-local, multicast or reserved: a routable unicast address expected"
                                 .formatted(vip)))
-                .or(() -> checkOutsideSegments(segments, loadBalancer))
                 .or(() -> checkVipsFree(next, loadBalancer))
                 .or(() -> checkListenerVips(next, loadBalancer));
-    }
-
-    private static Optional<Rejected> checkOutsideSegments(SegmentIndex segments, LoadBalancer loadBalancer) {
-        return loadBalancer.vips().stream()
-                .flatMap(vip -> segments.containing(vip).stream())
-                .min(Comparator.comparingInt(Segment::id))
-                .flatMap(segment -> loadBalancer.vips().stream()
-                        .filter(segment::contains)
-                        .findFirst()
-                        .map(vip -> Rejections.invalid(
-                                "load_balancer.vip",
-                                "VIP %s is inside segment '%s' (%s): a VIP must be outside every segment"
-                                        .formatted(vip, segment.name(), segment.prefixes()))));
     }
 
     private static Optional<Rejected> checkVipsFree(Model next, LoadBalancer loadBalancer) {

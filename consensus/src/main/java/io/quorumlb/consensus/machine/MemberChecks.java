@@ -4,18 +4,21 @@ import io.quorumlb.consensus.machine.ConfigValidator.ValidationError;
 import io.quorumlb.consensus.machine.Outcome.Rejected;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
-import java.util.Map;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
-/** Validates new and changed members against their segments and each other. */
+/** Validates new and changed members against each other. */
 final class MemberChecks {
     private final Model next;
     private final ConfigTransaction.Touched touched;
@@ -27,54 +30,58 @@ final class MemberChecks {
 
     static Optional<ValidationError> validate(ConfigTransaction transaction, Model next) {
         var checks = new MemberChecks(transaction, next);
-        return checks.checkInSegment().or(checks::checkDuplicates).or(checks::checkStaticMacs);
+        return checks.checkDuplicates().or(checks::checkStaticMacs);
     }
 
-    private Optional<ValidationError> checkInSegment() {
-        for (Map.Entry<Integer, ObjectRef> entry : touched.members.entrySet()) {
-            Optional<Rejected> outside = next.members()
-                    .find(entry.getKey())
-                    .flatMap(member -> next.segments()
-                            .find(member.segmentId())
-                            .flatMap(segment -> checkInSegment(member, segment)));
-            if (outside.isPresent()) {
-                return outside.map(rejection -> new ValidationError(entry.getValue(), rejection));
-            }
-        }
-        return Optional.empty();
-    }
-
-    private static Optional<Rejected> checkInSegment(Member member, Segment segment) {
-        return segment.contains(member.key().address())
-                ? Optional.empty()
-                : Optional.of(Rejections.invalid(
-                        "member.address",
-                        "address %s is outside segment '%s' (%s)"
-                                .formatted(member.key().address(), segment.name(), segment.prefixes())));
-    }
-
+    /** An address and port may occur once per pool, and in only one NAT pool, whose replies carry nothing else. */
     private Optional<ValidationError> checkDuplicates() {
-        SortedMap<MemberKey, Member> added = new TreeMap<>();
-        for (int id : touched.members.keySet()) {
-            Member member = next.members().get(id);
-            Member duplicate = member == null ? null : added.putIfAbsent(member.key(), member);
-            if (member != null && duplicate != null) {
-                return toError(touched.members, member, exists(duplicate));
+        SortedMap<Claim, Member> claimed = new TreeMap<>(Claim.ORDER);
+        List<Member> changed = Stream.concat(
+                        touched.members.keySet().stream().flatMap(id -> next.members().find(id).stream()),
+                        touched.modes.keySet().stream().flatMap(pool -> next.presentMembersOf(pool).stream()))
+                .toList();
+        for (Member member : changed) {
+            Member duplicate = claimed.putIfAbsent(claim(member), member);
+            if (duplicate != null && duplicate.id() != member.id()) {
+                return toDuplicateError(member, duplicate);
             }
         }
-        return added.isEmpty()
+        return claimed.isEmpty()
                 ? Optional.empty()
                 : next.members().values().stream()
                         .filter(other -> !other.retired())
-                        .flatMap(other -> Optional.ofNullable(added.get(other.key()))
+                        .flatMap(other -> Optional.ofNullable(claimed.get(claim(other)))
                                 .filter(member -> member.id() != other.id())
-                                .flatMap(member -> toError(touched.members, member, exists(other)))
+                                .flatMap(member -> toDuplicateError(member, other))
                                 .stream())
                         .findFirst();
     }
 
-    private static Rejected exists(Member duplicate) {
-        return Rejections.exists("member.address", "%s as member '%s'".formatted(duplicate.key(), duplicate.name()));
+    /**
+     * An address and port within the scope in which it must be unique.
+     *
+     * @param scope the pool's ID, or 0 for all NAT pools
+     */
+    private record Claim(MemberKey key, int scope) {
+        static final Comparator<Claim> ORDER = Comparator.comparing(Claim::key).thenComparingInt(Claim::scope);
+    }
+
+    private Claim claim(Member member) {
+        return new Claim(member.key(), next.forwardingOf(member.poolId()) == Forwarding.NAT ? 0 : member.poolId());
+    }
+
+    private Optional<ValidationError> toDuplicateError(Member member, Member duplicate) {
+        String pool = next.pools().find(duplicate.poolId()).map(Pool::name).orElse("");
+        Rejected exists =
+                Rejections.exists("member.address", "%s as member '%s'".formatted(member.key(), duplicate.name()));
+        return toError(touched.members, member, exists)
+                .or(() -> Optional.ofNullable(touched.modes.get(member.poolId()))
+                        .map(subject -> new ValidationError(
+                                subject,
+                                Rejections.invalid(
+                                        "pool.forwarding",
+                                        "%s of member '%s' is also in nat pool '%s', and their replies would be indistinguishable: at most one of the pools may use forwarding nat"
+                                                .formatted(member.key(), member.name(), pool)))));
     }
 
     /** Members that share an IP address must have the same static MAC address. */

@@ -65,6 +65,12 @@ final class MembershipCommands {
                     "%s is the address of node %s: each node needs its own address"
                             .formatted(node.address(), sameAddress.get().id()));
         }
+        Optional<String> taken = present.map(ClusterNode::address).equals(Optional.of(node.address()))
+                ? Optional.empty()
+                : AddressChecks.checkNodeAddress(state, node.address());
+        if (taken.isPresent()) {
+            return ApplyResults.rejected(state, Cause.INVALID, "node.address", taken.get());
+        }
         if (members.size() > NODES_MAX) {
             return ApplyResults.rejected(
                     state, Cause.LIMIT, "node.id", "a cluster can have at most %d nodes".formatted(NODES_MAX));

@@ -129,6 +129,10 @@ public final class PoolEdits {
         } else {
             transaction.putRelinked(next);
         }
+        if (next.forwarding() != pool.forwarding()
+                || next.monitor().address() != pool.monitor().address()) {
+            transaction.touchMode(next);
+        }
     }
 
     /**

@@ -8,14 +8,11 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
-import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Applies and validates segment edits. */
@@ -34,7 +31,7 @@ final class SegmentEdits {
                 : Edits.success(transaction.add(segment));
     }
 
-    /** Replaces the gateways, and adds or removes the network of an address family. A prefix cannot be changed. */
+    /** Replaces the gateways, routers and source addresses, and adds or removes the network of an address family. A prefix cannot be changed. */
     static Outcome setNetworks(ConfigTransaction transaction, Segment desired) {
         Optional<Segment> found = transaction.segment(desired.name());
         if (found.isEmpty()) {
@@ -78,23 +75,19 @@ final class SegmentEdits {
     }
 
     /**
-     * Returns the first new segment, or segment with other networks, that conflicts with a segment, a VIP or its own
+     * Returns the first new segment, or segment with other networks, that conflicts with a segment or its own
      * members.
      */
-    static Optional<ValidationError> validate(ConfigTransaction transaction, Model next, SegmentIndex index) {
+    static Optional<ValidationError> validate(ConfigTransaction transaction, Model next) {
         if (transaction.touched().segments.isEmpty()) {
             return Optional.empty();
         }
-        NavigableSet<IpAddress> vips = new TreeSet<>();
-        next.listeners().values().forEach(listener -> vips.add(listener.vip()));
-        next.loadBalancers().values().forEach(loadBalancer -> vips.addAll(loadBalancer.vips()));
         SortedMap<Integer, List<Member>> members = membersBySegment(next);
         return transaction.firstError(
                 transaction.touched().segments,
                 next.segments(),
                 segment -> checkRoutable(segment)
-                        .or(() -> checkOverlap(index, segment))
-                        .or(() -> containsAny(segment, vips) ? checkNoVips(next, segment) : Optional.empty())
+                        .or(() -> checkOverlap(next, segment))
                         .or(() -> transaction
                                 .before()
                                 .model()
@@ -108,13 +101,6 @@ final class SegmentEdits {
     static SortedMap<Integer, List<Member>> membersBySegment(Model model) {
         return model.members().values().stream()
                 .collect(Collectors.groupingBy(Member::segmentId, TreeMap::new, Collectors.toList()));
-    }
-
-    private static boolean containsAny(Segment segment, NavigableSet<IpAddress> addresses) {
-        return prefixes(segment).stream()
-                .anyMatch(prefix -> Optional.ofNullable(addresses.ceiling(prefix.network()))
-                        .filter(prefix::contains)
-                        .isPresent());
     }
 
     /** A retired member may still have connections, whose replies need the gateways of its network. */
@@ -154,33 +140,12 @@ final class SegmentEdits {
                                 .formatted(unroutable)));
     }
 
-    private static Optional<Rejected> checkOverlap(SegmentIndex index, Segment segment) {
-        return index.overlapping(segment)
+    private static Optional<Rejected> checkOverlap(Model next, Segment segment) {
+        return next.segmentOverlapping(segment)
                 .map(other -> Rejections.invalid(
                         "segment.prefix",
                         "network %s overlaps segment '%s' (%s)"
                                 .formatted(segment.prefixes(), other.name(), other.prefixes())));
-    }
-
-    private static Optional<Rejected> checkNoVips(Model next, Segment segment) {
-        Optional<Rejected> owned = next.loadBalancers().values().stream()
-                .filter(loadBalancer -> loadBalancer.vips().stream().anyMatch(segment::contains))
-                .findFirst()
-                .map(loadBalancer -> Rejections.invalid(
-                        "segment.prefix",
-                        "network %s contains VIP %s of load balancer '%s': a VIP must be outside every segment"
-                                .formatted(segment.prefixes(), loadBalancer.addresses(), loadBalancer.name())));
-        return owned.or(() -> checkNoListenerVips(next, segment));
-    }
-
-    private static Optional<Rejected> checkNoListenerVips(Model next, Segment segment) {
-        return next.listeners().values().stream()
-                .filter(listener -> segment.contains(listener.vip()))
-                .findFirst()
-                .map(listener -> Rejections.invalid(
-                        "segment.prefix",
-                        "network %s contains VIP %s of listener '%s': a VIP must be outside every segment"
-                                .formatted(segment.prefixes(), listener.vip(), listener.name())));
     }
 
     /** Rejects the deletion of a segment that still contains a member. */

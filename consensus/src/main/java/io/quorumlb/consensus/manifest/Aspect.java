@@ -30,7 +30,7 @@ record Aspect(String displayName) implements Comparable<Aspect> {
                     Command.DeleteLoadBalancer _ -> EXISTENCE;
             case Command.UpdatePool update -> of(update.patch());
             case Command.UpdateMember update -> of(update.patch());
-            case Command.SetSegmentGateways _ -> new Aspect("gateways");
+            case Command.SetSegmentGateways _ -> new Aspect("addressing");
             case Command.PreparePoolUpgrade _, Command.CancelPoolUpgrade _ -> new Aspect("algorithm or slot count");
             case Command.SetListener _, Command.SetWhenEmpty _, Command.SetLoadBalancer _ -> new Aspect("definition");
             case Command.SetLabels _ -> new Aspect("labels");

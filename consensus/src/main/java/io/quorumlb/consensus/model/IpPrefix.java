@@ -75,6 +75,12 @@ public record IpPrefix(IpAddress network, int length) {
         return address.family() == family() && masked(address, length).equals(network);
     }
 
+    /** Returns true if no host may use the address: it is the network's first address, or its IPv4 broadcast address. */
+    public boolean reserves(IpAddress address) {
+        return address.equals(network)
+                || (network instanceof Ipv4Address(int bits) && address.equals(new Ipv4Address(bits | -1 >>> length)));
+    }
+
     /** Returns true if the networks have an address in common. */
     public boolean overlaps(IpPrefix other) {
         return contains(other.network) || other.contains(network);

@@ -19,6 +19,8 @@ import java.util.Optional;
  * @param affinity the mechanism that keeps a flow on its member
  * @param whenEmpty the policy for packets while the pool is empty
  * @param loadBalancer the name of the load balancer that owns the VIP; empty for a standalone listener
+ * @param connectionRate the limit on new connections per second at each node, 1..{@value #CONNECTION_RATE_MAX}; 0 for
+ *     no limit
  * @param meta labels and the revision of the last change
  */
 @RecordBuilder
@@ -32,16 +34,26 @@ public record Listener(
         Affinity affinity,
         EmptyPolicy whenEmpty,
         Optional<String> loadBalancer,
+        int connectionRate,
         ObjectMeta meta)
         implements ConfigObject, ListenerBuilder.With {
-    /** Validates the name. */
+    /** The maximum of {@link #connectionRate}. */
+    public static final int CONNECTION_RATE_MAX = 1_000_000;
+
+    /** Validates the name and the connection rate. */
     public Listener {
         ObjectName.require("listener name", name);
+        if (connectionRate < 0 || connectionRate > CONNECTION_RATE_MAX) {
+            throw new IllegalArgumentException(
+                    "listener.max_new_connections_per_second %s is outside 1..%d; 0 means unlimited"
+                            .formatted(Integer.toUnsignedString(connectionRate), CONNECTION_RATE_MAX));
+        }
     }
 
     /** Returns a copy with the given listener ID and pool ID. */
     public Listener withIds(int newId, int pool) {
-        return new Listener(newId, name, vip, traffic, pool, hash, affinity, whenEmpty, loadBalancer, meta);
+        return new Listener(
+                newId, name, vip, traffic, pool, hash, affinity, whenEmpty, loadBalancer, connectionRate, meta);
     }
 
     /** Returns the name of the fallback pool, which serves the listener while its own pool is empty. */

@@ -11,9 +11,9 @@ import java.util.Optional;
  *
  * @param id 1..16777215, assigned by the state machine and reused only after all other IDs
  * @param poolId the member's pool
- * @param segmentId the segment that contains the address
+ * @param segmentId the segment that contains the address, or whose router leads to it
  * @param name unique in the pool
- * @param key address and port, unique in the cluster
+ * @param key address and port, unique in the pool and among all pools that forward by NAT
  * @param weight the relative share of the pool's slots, 0..1000
  * @param admin the administrative state
  * @param ceiling the upper bound of the effective weight, 0..{@code weight}; below the weight during a ramp

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.model;
 
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import java.util.Collection;
 import java.util.Collections;
@@ -76,8 +77,8 @@ public final class Model {
         this.loadBalancers = loadBalancers;
         this.membersByPool = membersByPool;
         this.names = names;
-        this.index = previous.map(known -> known.next(pools, listeners, loadBalancers))
-                .orElseGet(() -> new ModelIndex(pools, listeners, loadBalancers));
+        this.index = previous.map(known -> known.next(segments, pools, listeners, loadBalancers))
+                .orElseGet(() -> new ModelIndex(segments, pools, listeners, loadBalancers));
     }
 
     /** Returns the updated name index, or the same instance if no object was added, removed or renamed. */
@@ -234,6 +235,37 @@ public final class Model {
     /** Returns true if a listener or a load balancer has the address as its VIP. */
     public boolean hasVip(IpAddress address) {
         return !listenersOn(address).isEmpty() || index.loadBalancerVips.get().contains(address);
+    }
+
+    /** Returns the segment whose prefix contains the address. A VIP that has one is an owned VIP. */
+    public Optional<Segment> segmentOf(IpAddress address) {
+        return index.segmentsByPrefix.get().containing(address);
+    }
+
+    /** Returns another segment that shares addresses with this one; empty in a valid configuration. */
+    public Optional<Segment> segmentOverlapping(Segment segment) {
+        return index.segmentsByPrefix.get().overlapping(segment);
+    }
+
+    /**
+     * Returns the VIPs of listeners and load balancers that lie inside a segment, disabled ones included. One node
+     * answers ARP/ND for each, and BGP announces none of them.
+     */
+    public SortedMap<IpAddress, Segment> ownedVips() {
+        return index.ownedVips.get();
+    }
+
+    /** Returns the neighbour whose MAC address leads to a member: the member itself, or its segment's router. */
+    public IpAddress nextHop(Member member) {
+        IpAddress address = member.key().address();
+        Segment segment = segments.get(member.segmentId());
+        return segment == null ? address : segment.nextHop(address);
+    }
+
+    /** Returns the forwarding mode of a pool, or NAT if the pool does not exist. */
+    public Forwarding forwardingOf(int poolId) {
+        Pool pool = pools.get(poolId);
+        return pool == null ? Forwarding.NAT : pool.forwarding();
     }
 
     /** Returns the pools that follow the named pool, by ID. */

@@ -10,12 +10,14 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The reverse lookups of a {@link Model}, so that a loop over one kind of object never scans another kind. Each lookup
  * is built on first use. Lists are in ID order.
  */
 final class ModelIndex {
+    private final IdMap<Segment> segments;
     private final IdMap<Pool> pools;
     private final IdMap<Listener> listeners;
     private final IdMap<LoadBalancer> loadBalancers;
@@ -27,8 +29,12 @@ final class ModelIndex {
     final Lazy<SortedMap<String, List<Pool>>> linkedPoolsBySource;
     final Lazy<SortedSet<IpAddress>> loadBalancerVips;
     final Lazy<SortedSet<IpAddress>> disabledVips;
+    final Lazy<SegmentIndex> segmentsByPrefix;
+    final Lazy<SortedMap<IpAddress, Segment>> ownedVips;
 
-    ModelIndex(IdMap<Pool> pools, IdMap<Listener> listeners, IdMap<LoadBalancer> loadBalancers) {
+    ModelIndex(
+            IdMap<Segment> segments, IdMap<Pool> pools, IdMap<Listener> listeners, IdMap<LoadBalancer> loadBalancers) {
+        this.segments = segments;
         this.pools = pools;
         this.listeners = listeners;
         this.loadBalancers = loadBalancers;
@@ -39,14 +45,30 @@ final class ModelIndex {
         linkedPoolsBySource = grouped(pools, pool -> pool.follow().map(FollowedPool::name));
         loadBalancerVips = new Lazy<>(() -> vips(loadBalancers));
         disabledVips = new Lazy<>(() -> disabledVips(loadBalancers));
+        segmentsByPrefix = new Lazy<>(() -> new SegmentIndex(segments));
+        ownedVips = new Lazy<>(this::findOwnedVips);
     }
 
-    /** Returns the index of the next model: this one if only members or segments changed. */
+    /** Returns the index of the next model: this one if only members changed. */
     @SuppressWarnings("ReferenceEquality") // Unchanged maps are shared, and comparing their content would cost a scan.
-    ModelIndex next(IdMap<Pool> nextPools, IdMap<Listener> nextListeners, IdMap<LoadBalancer> nextLoadBalancers) {
-        return nextPools == pools && nextListeners == listeners && nextLoadBalancers == loadBalancers
+    ModelIndex next(
+            IdMap<Segment> nextSegments,
+            IdMap<Pool> nextPools,
+            IdMap<Listener> nextListeners,
+            IdMap<LoadBalancer> nextLoadBalancers) {
+        return nextSegments == segments
+                        && nextPools == pools
+                        && nextListeners == listeners
+                        && nextLoadBalancers == loadBalancers
                 ? this
-                : new ModelIndex(nextPools, nextListeners, nextLoadBalancers);
+                : new ModelIndex(nextSegments, nextPools, nextListeners, nextLoadBalancers);
+    }
+
+    private SortedMap<IpAddress, Segment> findOwnedVips() {
+        SortedMap<IpAddress, Segment> owned = new TreeMap<>();
+        Stream.concat(listenersByVip.get().keySet().stream(), loadBalancerVips.get().stream())
+                .forEach(vip -> segmentsByPrefix.get().containing(vip).ifPresent(segment -> owned.put(vip, segment)));
+        return Collections.unmodifiableSortedMap(owned);
     }
 
     private static <K, T> Lazy<SortedMap<K, List<T>>> grouped(IdMap<T> objects, Function<T, Optional<K>> key) {

@@ -1,8 +1,10 @@
 package io.quorumlb.consensus.model;
 
 import io.quorumlb.consensus.monitor.HealthMonitor;
+import io.quorumlb.consensus.monitor.ProbeAddress;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotTable;
+import io.quorumlb.net.Forwarding;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
@@ -21,6 +23,7 @@ import java.util.Optional;
  * @param monitorUntried true while most eligible members have passed only an earlier monitor, not the current one
  * @param follow the source of a linked pool's members; empty if the pool has its own
  * @param upgrade a requested algorithm or slot count that is not in use yet
+ * @param forwarding the forwarding mode
  * @param meta labels and the revision of the last change
  */
 @RecordBuilder
@@ -36,6 +39,7 @@ public record Pool(
         boolean monitorUntried,
         Optional<FollowedPool> follow,
         Optional<PoolUpgrade> upgrade,
+        Forwarding forwarding,
         ObjectMeta meta)
         implements ConfigObject, PoolBuilder.With {
     /** The maximum of {@link #minEligible}. */
@@ -65,6 +69,7 @@ public record Pool(
                 false,
                 Optional.empty(),
                 Optional.empty(),
+                Forwarding.NAT,
                 ObjectMeta.NONE);
     }
 
@@ -74,6 +79,11 @@ public record Pool(
                 .slots(newSlots)
                 .upgrade(Optional.empty())
                 .build();
+    }
+
+    /** Returns true if probes go to the pool's VIPs at each member's MAC address instead of the member's address. */
+    public boolean probesVips() {
+        return forwarding == Forwarding.DIRECT && monitor.address() != ProbeAddress.MEMBER;
     }
 
     /** Returns true if this pool is linked to the named pool. */

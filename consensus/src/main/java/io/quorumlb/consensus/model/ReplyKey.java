@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.model;
 
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.PortRange;
 import java.util.ArrayList;
@@ -12,7 +13,8 @@ import java.util.function.Predicate;
 /**
  * The fields by which a switch matches one member's replies to one listener: the member's address, the protocol and the
  * source ports. Listeners with equal keys share a member port, and the switches then track which listener each
- * connection used.
+ * connection used. Only NAT pools have reply keys: in the other modes a reply is matched by its connection or bypasses
+ * the switch.
  *
  * @param listener the listener that the clients connected to
  * @param member the member that replies
@@ -74,7 +76,7 @@ public record ReplyKey(Listener listener, Member member) {
     /**
      * Returns the first conflict between a selected key and any other key, ordered by member ID and listener ID.
      *
-     * @param model supplies the keys of all listeners and non-retired members
+     * @param model supplies the keys of all listeners and the non-retired members of NAT pools
      * @param filter selects the keys to check; they are compared with all keys
      * @param sharingMax the maximum number of listeners per member port; 1 if the reply alone must identify the
      *     listener
@@ -93,7 +95,7 @@ public record ReplyKey(Listener listener, Member member) {
         SortedMap<IpAddress, ReplyKeyIndex> byAddress = new TreeMap<>();
         List<ReplyKey> candidates = new ArrayList<>();
         model.members().values().stream()
-                .filter(member -> !member.retired())
+                .filter(member -> !member.retired() && model.forwardingOf(member.poolId()) == Forwarding.NAT)
                 .forEach(member -> listeners
                         .getOrDefault(member.poolId(), List.of())
                         .forEach(listener -> {

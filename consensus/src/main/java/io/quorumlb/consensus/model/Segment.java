@@ -11,9 +11,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * An L2 network that contains members.
+ * An L2 network that contains members or owned VIPs.
  *
  * @param id 1..65535, assigned by the state machine
  * @param name unique among segments
@@ -23,14 +24,26 @@ import java.util.stream.Collectors;
 @RecordBuilder
 public record Segment(int id, String name, List<Network> networks, ObjectMeta meta)
         implements ConfigObject, SegmentBuilder.With {
+    private static final IpPrefix LINK_LOCAL = IpPrefix.parse("fe80::/64");
+
     /**
      * A segment's network in one address family.
      *
      * @param prefix the network prefix
      * @param gateways each node's gateway address, through which members send their replies
+     * @param router the next hop towards source NAT members outside the prefix; inside the prefix, or IPv6 link-local
+     * @param sourceAddresses each node's source NAT addresses besides its gateway address, at most {@value
+     *     #SOURCE_ADDRESSES_MAX}; nodes without any are absent
      */
-    public record Network(IpPrefix prefix, SortedMap<NodeId, IpAddress> gateways) {
-        /** Validates that the gateway addresses are distinct and inside the prefix. */
+    public record Network(
+            IpPrefix prefix,
+            SortedMap<NodeId, IpAddress> gateways,
+            Optional<IpAddress> router,
+            SortedMap<NodeId, SortedSet<IpAddress>> sourceAddresses) {
+        /** The maximum number of additional source addresses per node. */
+        public static final int SOURCE_ADDRESSES_MAX = 15;
+
+        /** Validates that all addresses are distinct and inside the prefix. */
         public Network {
             gateways = Collections.unmodifiableSortedMap(new TreeMap<>(gateways));
             gateways.forEach((node, address) -> {
@@ -43,6 +56,96 @@ public record Segment(int id, String name, List<Network> networks, ObjectMeta me
                 throw new IllegalArgumentException(
                         "a gateway address in %s is assigned to two nodes".formatted(prefix));
             }
+            SortedMap<NodeId, SortedSet<IpAddress>> copies = new TreeMap<>();
+            sourceAddresses.forEach((node, addresses) -> {
+                if (!addresses.isEmpty()) {
+                    copies.put(node, Collections.unmodifiableSortedSet(new TreeSet<>(addresses)));
+                }
+            });
+            sourceAddresses = Collections.unmodifiableSortedMap(copies);
+            SortedSet<IpAddress> used = new TreeSet<>(gateways.values());
+            for (var entry : copies.entrySet()) {
+                requireSources(prefix, gateways, entry.getKey(), entry.getValue(), used);
+            }
+            router.ifPresent(address -> requireRouter(prefix, address, used));
+        }
+
+        /** Creates a network without a router or additional source addresses. */
+        public Network(IpPrefix prefix, SortedMap<NodeId, IpAddress> gateways) {
+            this(prefix, gateways, Optional.empty(), new TreeMap<>());
+        }
+
+        private static void requireSources(
+                IpPrefix prefix,
+                SortedMap<NodeId, IpAddress> gateways,
+                NodeId node,
+                SortedSet<IpAddress> addresses,
+                SortedSet<IpAddress> used) {
+            if (!gateways.containsKey(node)) {
+                throw new IllegalArgumentException(
+                        "segment.source_addresses: node %s has no gateway in %s: make %s its gateway, which is also its first source address"
+                                .formatted(node, prefix, addresses.first()));
+            }
+            if (addresses.size() > SOURCE_ADDRESSES_MAX) {
+                throw new IllegalArgumentException(
+                        "segment.source_addresses: node %s has %d in %s, at most %d are allowed"
+                                .formatted(node, addresses.size(), prefix, SOURCE_ADDRESSES_MAX));
+            }
+            for (IpAddress address : addresses) {
+                if (!prefix.contains(address)) {
+                    throw new IllegalArgumentException(
+                            "segment.source_addresses: %s of node %s is outside its segment (%s)"
+                                    .formatted(address, node, prefix));
+                }
+                if (!used.add(address)) {
+                    throw new IllegalArgumentException(
+                            "segment.source_addresses: %s of node %s is already a gateway or source address: choose an unused address"
+                                    .formatted(address, node));
+                }
+            }
+        }
+
+        private static void requireRouter(IpPrefix prefix, IpAddress router, SortedSet<IpAddress> used) {
+            String field = prefix.family() == IpFamily.IPV4 ? "segment.router" : "segment.router6";
+            boolean linkLocal = prefix.family() == IpFamily.IPV6 && LINK_LOCAL.contains(router);
+            if (!prefix.contains(router) && !linkLocal) {
+                throw new IllegalArgumentException(
+                        "%s: %s is outside its segment (%s): give the router's address in that network"
+                                .formatted(field, router, prefix));
+            }
+            if (used.contains(router)) {
+                throw new IllegalArgumentException(
+                        "%s: %s is a gateway or source address of a node: give the address of the network's own router"
+                                .formatted(field, router));
+            }
+        }
+
+        /** Returns a copy with the given router. */
+        public Network withRouter(Optional<IpAddress> other) {
+            return new Network(prefix, gateways, other, sourceAddresses);
+        }
+
+        /** Returns a copy with the given additional source addresses. */
+        public Network withSourceAddresses(SortedMap<NodeId, SortedSet<IpAddress>> others) {
+            return new Network(prefix, gateways, router, others);
+        }
+
+        /** Returns a node's source NAT addresses, its gateway address first; empty if the node has no gateway. */
+        public List<IpAddress> sourcesOf(NodeId node) {
+            return Stream.concat(
+                            Stream.ofNullable(gateways.get(node)),
+                            sourceAddresses.getOrDefault(node, Collections.emptySortedSet()).stream())
+                    .toList();
+        }
+
+        private Network withNodeReplaced(NodeId from, NodeId to) {
+            return new Network(prefix, rekeyed(gateways, from, to), router, rekeyed(sourceAddresses, from, to));
+        }
+
+        private static <T> SortedMap<NodeId, T> rekeyed(SortedMap<NodeId, T> values, NodeId from, NodeId to) {
+            SortedMap<NodeId, T> moved = new TreeMap<>(values);
+            Optional.ofNullable(moved.remove(from)).ifPresent(value -> moved.put(to, value));
+            return moved;
         }
     }
 
@@ -93,17 +196,13 @@ public record Segment(int id, String name, List<Network> networks, ObjectMeta me
                         .isPresent());
     }
 
-    /** Returns a copy in which the gateway addresses of one node belong to another. */
+    /** Returns a copy in which the gateway and source addresses of one node belong to another. */
     public Segment withGatewaysMoved(NodeId from, NodeId to) {
         return new Segment(
                 id,
                 name,
                 networks.stream()
-                        .map(network -> {
-                            SortedMap<NodeId, IpAddress> gateways = new TreeMap<>(network.gateways());
-                            Optional.ofNullable(gateways.remove(from)).ifPresent(address -> gateways.put(to, address));
-                            return new Network(network.prefix(), gateways);
-                        })
+                        .map(network -> network.withNodeReplaced(from, to))
                         .toList(),
                 meta);
     }
@@ -126,6 +225,38 @@ public record Segment(int id, String name, List<Network> networks, ObjectMeta me
         networks.forEach(
                 network -> Optional.ofNullable(network.gateways().get(node)).ifPresent(addresses::add));
         return addresses;
+    }
+
+    /** Returns a node's gateway addresses and additional source addresses. They fail over together. */
+    public SortedSet<IpAddress> sourcesOf(NodeId node) {
+        SortedSet<IpAddress> addresses = new TreeSet<>();
+        networks.forEach(network -> addresses.addAll(network.sourcesOf(node)));
+        return addresses;
+    }
+
+    /** Returns the node that has the address as its gateway or as an additional source address. */
+    public Optional<NodeId> nodeWith(IpAddress address) {
+        return network(address.family())
+                .flatMap(network -> network.gateways().keySet().stream()
+                        .filter(node -> network.sourcesOf(node).contains(address))
+                        .findFirst());
+    }
+
+    /** Returns the gateway and source addresses of all nodes. */
+    public SortedSet<IpAddress> allSources() {
+        SortedSet<IpAddress> addresses = new TreeSet<>();
+        preferredOwners().forEach(node -> addresses.addAll(sourcesOf(node)));
+        return addresses;
+    }
+
+    /** Returns the router of an address family, if the segment has one. */
+    public Optional<IpAddress> router(IpFamily family) {
+        return network(family).flatMap(Network::router);
+    }
+
+    /** Returns the neighbour that leads to an address: the router if the address is outside the segment, else itself. */
+    public IpAddress nextHop(IpAddress address) {
+        return contains(address) ? address : router(address.family()).orElse(address);
     }
 
     /** Returns the prefixes for display, for example {@code 10.20.0.0/24, fd00:20::/64}. */

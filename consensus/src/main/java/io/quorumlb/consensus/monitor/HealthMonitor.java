@@ -14,6 +14,7 @@ import java.util.OptionalInt;
  * @param rise the consecutive successes that mark a member up, 1..100
  * @param fall the consecutive failures that mark a member down, 1..100
  * @param fastInterval the interval while the member is suspect, 10 ms..interval
+ * @param address the address to probe
  */
 public record HealthMonitor(
         MonitorCheck check,
@@ -22,7 +23,8 @@ public record HealthMonitor(
         Duration timeout,
         int rise,
         int fall,
-        Duration fastInterval) {
+        Duration fastInterval,
+        ProbeAddress address) {
     private static final Duration FAST_DEFAULT = Duration.ofMillis(200);
     private static final Duration FAST_MIN = Duration.ofMillis(10);
     private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
@@ -41,6 +43,23 @@ public record HealthMonitor(
         if (port.isPresent() && (port.getAsInt() < 1 || port.getAsInt() > PORT_MAX)) {
             throw new IllegalArgumentException("monitor port %d is outside 1..%d".formatted(port.getAsInt(), PORT_MAX));
         }
+    }
+
+    /** Creates a monitor that probes the default address of its pool's forwarding mode. */
+    public HealthMonitor(
+            MonitorCheck check,
+            OptionalInt port,
+            Duration interval,
+            Duration timeout,
+            int rise,
+            int fall,
+            Duration fastInterval) {
+        this(check, port, interval, timeout, rise, fall, fastInterval, ProbeAddress.DEFAULT);
+    }
+
+    /** Returns a copy that probes the given address. */
+    public HealthMonitor withAddress(ProbeAddress other) {
+        return new HealthMonitor(check, port, interval, timeout, rise, fall, fastInterval, other);
     }
 
     /** Returns the address and port to probe: the member's address, with the monitor's port if it has one. */

@@ -18,8 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Converts configuration objects.
@@ -37,25 +40,31 @@ public final class ModelCodec {
                 .putAllLabels(segment.meta().labels().values())
                 .setRevision(segment.meta().revision());
         for (Segment.Network network : segment.networks()) {
+            String router = network.router().map(IpAddress::toString).orElse("");
             switch (network.prefix().family()) {
-                case IPV4 -> message.setPrefix(network.prefix().toString());
-                case IPV6 -> message.setPrefix6(network.prefix().toString());
+                case IPV4 -> message.setPrefix(network.prefix().toString()).setRouter(router);
+                case IPV6 -> message.setPrefix6(network.prefix().toString()).setRouter6(router);
             }
-            network.gateways()
-                    .forEach((node, address) -> message.addGateways(
-                            Gateway.newBuilder().setNode(node.value()).setAddress(address.toString())));
+            network.gateways().forEach((node, address) -> message.addGateways(toWire(node, address)));
+            network.sourceAddresses()
+                    .forEach((node, addresses) ->
+                            addresses.forEach(address -> message.addSourceAddresses(toWire(node, address))));
         }
         return message.build();
     }
 
+    private static Gateway.Builder toWire(NodeId node, IpAddress address) {
+        return Gateway.newBuilder().setNode(node.value()).setAddress(address.toString());
+    }
+
     /**
-     * Returns the segment as a message that includes the current owner of each gateway.
+     * Returns the segment as a message that includes the current owner of each gateway and source address.
      *
      * @param ownerOf maps a preferred owner to the current owner
      */
     public static io.quorumlb.proto.v1.Segment toWire(Segment segment, UnaryOperator<NodeId> ownerOf) {
         var message = toWire(segment).toBuilder();
-        message.getGatewaysBuilderList()
+        Stream.concat(message.getGatewaysBuilderList().stream(), message.getSourceAddressesBuilderList().stream())
                 .forEach(gateway -> gateway.setOwner(
                         ownerOf.apply(new NodeId(gateway.getNode())).value()));
         return message.build();
@@ -74,8 +83,10 @@ public final class ModelCodec {
             }
         }
         List<Segment.Network> networks = new ArrayList<>();
-        network("segment.prefix", message.getPrefix(), IpFamily.IPV4, gateways).ifPresent(networks::add);
-        network("segment.prefix6", message.getPrefix6(), IpFamily.IPV6, gateways)
+        var sources = sourceAddresses(message);
+        network("", message.getPrefix(), message.getRouter(), IpFamily.IPV4, gateways, sources)
+                .ifPresent(networks::add);
+        network("6", message.getPrefix6(), message.getRouter6(), IpFamily.IPV6, gateways, sources)
                 .ifPresent(networks::add);
         return new Segment(
                 WireField.number("segment.id", message.getId()),
@@ -84,22 +95,63 @@ public final class ModelCodec {
                 meta("segment", message.getLabelsMap(), message.getRevision()));
     }
 
-    private static Optional<Segment.Network> network(
-            String field, String text, IpFamily family, SortedMap<IpFamily, SortedMap<NodeId, IpAddress>> gateways) {
-        SortedMap<NodeId, IpAddress> ofFamily = gateways.getOrDefault(family, new TreeMap<>());
-        if (text.isEmpty()) {
-            if (ofFamily.isEmpty()) {
-                return Optional.empty();
+    private static SortedMap<IpFamily, SortedMap<NodeId, SortedSet<IpAddress>>> sourceAddresses(
+            io.quorumlb.proto.v1.Segment message) {
+        SortedMap<IpFamily, SortedMap<NodeId, SortedSet<IpAddress>>> sources = new TreeMap<>();
+        for (Gateway source : message.getSourceAddressesList()) {
+            NodeId node = WireField.parse("segment.source_addresses.node", source.getNode(), NodeId::new);
+            IpAddress address =
+                    WireField.parse("segment.source_addresses.address", source.getAddress(), IpAddress::parse);
+            if (!sources.computeIfAbsent(address.family(), _ -> new TreeMap<>())
+                    .computeIfAbsent(node, _ -> new TreeSet<>())
+                    .add(address)) {
+                throw new IllegalArgumentException("segment.source_addresses: %s is listed twice".formatted(address));
             }
-            throw new IllegalArgumentException("%s is not set, but gateway %s has that address family"
-                    .formatted(field, ofFamily.get(ofFamily.firstKey())));
+        }
+        return sources;
+    }
+
+    /**
+     * Returns the network of one address family, or empty if the segment has none.
+     *
+     * @param suffix ends the names of that family's prefix and router fields
+     */
+    private static Optional<Segment.Network> network(
+            String suffix,
+            String text,
+            String routerText,
+            IpFamily family,
+            SortedMap<IpFamily, SortedMap<NodeId, IpAddress>> gateways,
+            SortedMap<IpFamily, SortedMap<NodeId, SortedSet<IpAddress>>> sources) {
+        String field = "segment.prefix" + suffix;
+        SortedMap<NodeId, IpAddress> ofFamily = gateways.getOrDefault(family, new TreeMap<>());
+        SortedMap<NodeId, SortedSet<IpAddress>> sourcesOfFamily = sources.getOrDefault(family, new TreeMap<>());
+        Optional<IpAddress> router = Optional.of(routerText)
+                .filter(address -> !address.isEmpty())
+                .map(address -> WireField.parse("segment.router" + suffix, address, IpAddress::parse));
+        if (router.isPresent() && router.get().family() != family) {
+            throw new IllegalArgumentException("segment.router%s: %s is %s, %s expected"
+                    .formatted(suffix, router.get(), router.get().family(), family));
+        }
+        if (text.isEmpty()) {
+            Stream.of(
+                            ofFamily.values().stream().map(address -> "gateway " + address),
+                            router.stream().map(address -> "router " + address),
+                            sourcesOfFamily.values().stream().map(addresses -> "source address " + addresses.first()))
+                    .flatMap(addresses -> addresses)
+                    .findFirst()
+                    .ifPresent(address -> {
+                        throw new IllegalArgumentException(
+                                "%s is not set, but %s has that address family".formatted(field, address));
+                    });
+            return Optional.empty();
         }
         IpPrefix prefix = WireField.parse(field, text, IpPrefix::parse);
         if (prefix.family() != family) {
             throw new IllegalArgumentException(
                     "%s: %s is %s, %s expected".formatted(field, prefix, prefix.family(), family));
         }
-        return Optional.of(new Segment.Network(prefix, ofFamily));
+        return Optional.of(new Segment.Network(prefix, ofFamily, router, sourcesOfFamily));
     }
 
     /** Returns the pool as a message. */
@@ -151,6 +203,7 @@ public final class ModelCodec {
                 .setLoadBalancer(listener.loadBalancer().orElse(""))
                 .setHash(WireEnums.HASH_FIELDS.toWire(listener.hash()))
                 .setAffinity(WireEnums.AFFINITY.toWire(listener.affinity()))
+                .setMaxNewConnectionsPerSecond(listener.connectionRate())
                 .putAllLabels(listener.meta().labels().values())
                 .setRevision(listener.meta().revision());
         TrafficCodec.toWire(listener.traffic(), message);
@@ -170,6 +223,7 @@ public final class ModelCodec {
                 WireEnums.AFFINITY.fromWire("listener.affinity", message.getAffinity()),
                 EmptyPolicyCodec.fromWire(message.getWhenEmpty(), message.getFallbackPool()),
                 Optional.of(message.getLoadBalancer()).filter(name -> !name.isEmpty()),
+                message.getMaxNewConnectionsPerSecond(),
                 meta("listener", message.getLabelsMap(), message.getRevision()));
     }
 

@@ -17,6 +17,7 @@ public final class MonitorCodec {
                 .setRise(monitor.rise())
                 .setFall(monitor.fall())
                 .setFastIntervalMillis(Math.toIntExact(monitor.fastInterval().toMillis()))
+                .setAddress(WireEnums.PROBE_ADDRESS.toWire(monitor.address()))
                 .build();
     }
 
@@ -37,6 +38,7 @@ public final class MonitorCodec {
                 WireField.number("monitor.fall", message.getFall()),
                 message.getFastIntervalMillis() == 0
                         ? HealthMonitor.fastIntervalDefault(interval)
-                        : Duration.ofMillis(Integer.toUnsignedLong(message.getFastIntervalMillis())));
+                        : Duration.ofMillis(Integer.toUnsignedLong(message.getFastIntervalMillis())),
+                WireEnums.PROBE_ADDRESS.fromWire("monitor.address", message.getAddress()));
     }
 }

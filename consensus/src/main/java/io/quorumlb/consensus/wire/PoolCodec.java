@@ -40,6 +40,10 @@ public final class PoolCodec {
                             (message, follow) -> follow.ifPresent(
                                     source -> message.setFollow(source.name()).setPort(source.port()))),
                     new Binding<>(
+                            PoolFields.FORWARDING,
+                            message -> WireEnums.FORWARDING.fromWire("pool.forwarding", message.getForwarding()),
+                            (message, mode) -> message.setForwarding(WireEnums.FORWARDING.toWire(mode))),
+                    new Binding<>(
                             PoolFields.LABELS,
                             message -> ModelCodec.labels("pool.labels", message.getLabelsMap()),
                             (message, labels) -> message.putAllLabels(labels.values()))));

@@ -11,6 +11,7 @@ import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.consensus.monitor.HttpMethod;
+import io.quorumlb.consensus.monitor.ProbeAddress;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Remembered;
@@ -18,6 +19,7 @@ import io.quorumlb.consensus.revision.Revision;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.SlotFunction;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.proto.v1.GenerationFooting;
 import io.quorumlb.proto.v1.HashAlgorithm;
 import io.quorumlb.proto.v1.HeldAs;
@@ -64,6 +66,19 @@ public final class WireEnums {
 
     public static final WireEnum<Revision.Cause, RevisionCause> REVISION_CAUSE =
             WireEnum.of(Revision.Cause.class, RevisionCause.class, "write, time, trial or upgrade");
+
+    /** The default is omitted, so that a pool that has it needs no higher feature level. */
+    public static final WireEnum<Forwarding, io.quorumlb.proto.v1.Forwarding> FORWARDING = WireEnum.withOmitted(
+            Forwarding.class,
+            io.quorumlb.proto.v1.Forwarding.class,
+            Forwarding.NAT,
+            "FORWARDING_NAT, FORWARDING_SOURCE_NAT or FORWARDING_DIRECT");
+
+    static final WireEnum<ProbeAddress, io.quorumlb.proto.v1.ProbeAddress> PROBE_ADDRESS = WireEnum.withOmitted(
+            ProbeAddress.class,
+            io.quorumlb.proto.v1.ProbeAddress.class,
+            ProbeAddress.DEFAULT,
+            "PROBE_ADDRESS_VIP or PROBE_ADDRESS_MEMBER");
 
     static final WireEnum<Guard, io.quorumlb.proto.v1.Guard> GUARD =
             WireEnum.of(Guard.class, io.quorumlb.proto.v1.Guard.class, "a guard");

@@ -49,8 +49,8 @@ public final class RandomCommands {
         labelling = new SplittableRandom(seed + 1_000_000);
         upgrading = new SplittableRandom(seed + 2_000_000);
         updating = new SplittableRandom(seed + 3_000_000);
-        updateValues = new RandomObjects(updating, updating);
-        objects = new RandomObjects(random, labelling);
+        updateValues = new RandomObjects(updating, updating, new SplittableRandom(seed + 4_000_000));
+        objects = new RandomObjects(random, labelling, new SplittableRandom(seed + 5_000_000));
         generations = new RandomGenerations(random, upgrading, objects);
     }
 

@@ -19,6 +19,7 @@ import io.quorumlb.consensus.model.Segment.Network;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.MonitorCheck.Silence;
+import io.quorumlb.consensus.monitor.ProbeAddress;
 import io.quorumlb.consensus.monitor.ProbeBytes;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.HashFields;
@@ -26,6 +27,7 @@ import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
@@ -37,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -48,16 +51,19 @@ final class RandomObjects {
 
     private final SplittableRandom random;
     private final SplittableRandom labelling;
+    private final SplittableRandom modes;
 
     /**
-     * Draws from two sources.
+     * Draws from three sources.
      *
      * @param random for what the first release had
      * @param labelling for all later fields: what a seed draws from the first stays as it was
+     * @param modes for forwarding modes and the fields that came with them
      */
-    RandomObjects(SplittableRandom random, SplittableRandom labelling) {
+    RandomObjects(SplittableRandom random, SplittableRandom labelling, SplittableRandom modes) {
         this.random = random;
         this.labelling = labelling;
+        this.modes = modes;
     }
 
     boolean rarely() {
@@ -107,11 +113,21 @@ final class RandomObjects {
             }
         }
         String prefix = family == IpFamily.IPV4 ? "10.20.%d.0/24" : "fd00:20:%d::/64";
-        return new Network(IpPrefix.parse(prefix.formatted(third)), gateways);
+        var sources = new TreeMap<NodeId, SortedSet<IpAddress>>();
+        for (NodeId node : gateways.keySet()) {
+            if (modes.nextInt(8) == 0) {
+                sources.put(node, new TreeSet<>(List.of(address(family, third, 241 + sources.size()))));
+            }
+        }
+        Optional<IpAddress> router =
+                modes.nextInt(4) == 0 ? Optional.of(address(family, third, 254)) : Optional.empty();
+        return new Network(IpPrefix.parse(prefix.formatted(third)), gateways, router, sources);
     }
 
     Pool pool() {
         Duration interval = Duration.ofMillis(random.nextInt(100, 10_000));
+        Forwarding forwarding = modes.nextBoolean() ? Forwarding.NAT : pick(modes, Forwarding.values());
+        ProbeAddress probed = forwarding == Forwarding.NAT ? ProbeAddress.DEFAULT : pick(modes, ProbeAddress.values());
         return Pool.withDefaults(
                         0,
                         name("p"),
@@ -124,8 +140,10 @@ final class RandomObjects {
                                 Duration.ofMillis(random.nextLong(10, interval.toMillis() + 1)),
                                 random.nextInt(1, 5),
                                 random.nextInt(1, 5),
-                                Duration.ofMillis(random.nextLong(10, interval.toMillis() + 1))))
+                                Duration.ofMillis(random.nextLong(10, interval.toMillis() + 1)),
+                                probed))
                 .with()
+                .forwarding(forwarding)
                 .guards(guards())
                 .minEligible(random.nextInt(1, 4))
                 .follow(labelling.nextInt(4) == 0 ? Optional.of(followed()) : Optional.empty())
@@ -181,6 +199,7 @@ final class RandomObjects {
                         rarely() ? inside : IpAddress.parse(vip.formatted(random.nextInt(1, 4))),
                         traffic(),
                         0)
+                .withConnectionRate(modes.nextInt(6) == 0 ? modes.nextInt(1, 10_000) : 0)
                 .withHash(pick(labelling, HashFields.values()))
                 .withWhenEmpty(rarely() ? policy() : new EmptyPolicy.Drop())
                 .withLoadBalancer(labelling.nextInt(3) == 0 ? Optional.of(owner()) : Optional.empty())

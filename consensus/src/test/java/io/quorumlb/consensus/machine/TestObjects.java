@@ -70,6 +70,7 @@ public final class TestObjects {
                 Affinity.SLOT,
                 new EmptyPolicy.Drop(),
                 Optional.empty(),
+                0,
                 ObjectMeta.NONE);
     }
 

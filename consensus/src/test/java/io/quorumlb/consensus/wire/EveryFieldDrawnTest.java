@@ -39,7 +39,7 @@ class EveryFieldDrawnTest {
             LoadBalancer.getDescriptor());
 
     /** Not the operators' to say: who answers for a gateway now is decided by the cluster. */
-    private static final String DECIDED = "Segment.gateways.owner";
+    private static final Set<String> DECIDED = Set.of("Segment.gateways.owner", "Segment.source_addresses.owner");
 
     /** Values seen of each field, by object and path. */
     private final SortedMap<String, Set<Object>> values = new TreeMap<>();
@@ -99,7 +99,7 @@ class EveryFieldDrawnTest {
             String inside = path + "." + field.getName();
             if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && !field.isMapField()) {
                 find(inside, field.getMessageType(), missing);
-            } else if (!inside.equals(DECIDED)
+            } else if (!DECIDED.contains(inside)
                     && values.getOrDefault(inside, Set.of()).size() < 2) {
                 missing.add(inside);
             }

@@ -15,6 +15,7 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
@@ -139,6 +140,7 @@ final class SimTopology {
                 .slots(settings.slots())
                 .monitor(settings.monitor())
                 .guards(PoolGuards.DEFAULT)
+                .forwarding(Forwarding.NAT)
                 .minEligible(1)
                 .meta(ObjectMeta.NONE)
                 .build()

@@ -27,6 +27,7 @@ record ManifestKey(String name, FieldDescriptor field, Syntax syntax, Optional<S
             Map.entry("HealthMonitor.timeout_millis", "probeTimeout"),
             Map.entry("HealthMonitor.fast_interval_millis", "probeFastInterval"),
             Map.entry("HealthMonitor.port", "probePort"),
+            Map.entry("HealthMonitor.address", "probeAddress"),
             Map.entry("HealthMonitor.tls", "probeTls"),
             Map.entry("HealthMonitor.tls_name", "probeName"),
             Map.entry("PoolGuards.mass_failure_percent", "massFailure"),

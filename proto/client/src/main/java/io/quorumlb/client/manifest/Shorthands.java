@@ -32,7 +32,8 @@ final class Shorthands {
             case "Pool.algorithm", "PoolUpgrade.algorithm" -> Optional.of(algorithm(field));
             case "Pool.monitor" -> Optional.of(monitorType());
             case "Segment.prefix" -> Optional.of(ipv6Prefix());
-            case "Segment.gateways" -> Optional.of(gateway());
+            case "Segment.router" -> Optional.of(ipv6Router());
+            case "Segment.gateways", "Segment.source_addresses" -> Optional.of(nodeAddress(field));
             case "Listener.vip" -> Optional.of(vipWithPorts());
             case "Listener.port" -> Optional.of(ports());
             case "Listener.when_empty" -> Optional.of(fallbackPool());
@@ -124,12 +125,23 @@ final class Shorthands {
                 (text, segment) -> ((Segment.Builder) segment).setPrefix6(text.group()));
     }
 
-    private static Shorthand gateway() {
+    private static Shorthand ipv6Router() {
+        return new Shorthand(
+                "[0-9a-fA-F]*:[0-9a-fA-F:.]*",
+                "an IPv6 address",
+                (text, segment) -> ((Segment.Builder) segment).setRouter6(text.group()));
+    }
+
+    private static Shorthand nodeAddress(FieldDescriptor field) {
         return new Shorthand(
                 "([^=]+)=(.+)",
                 "NODE=ADDRESS",
-                (text, segment) -> ((Segment.Builder) segment)
-                        .addGateways(Gateway.newBuilder().setNode(text.group(1)).setAddress(text.group(2))));
+                (text, segment) -> segment.addRepeatedField(
+                        field,
+                        Gateway.newBuilder()
+                                .setNode(text.group(1))
+                                .setAddress(text.group(2))
+                                .build()));
     }
 
     private static Shorthand vipWithPorts() {

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ReplyKey;
 import io.quorumlb.consensus.model.ReplyKeyIndex;
 import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
@@ -96,8 +97,12 @@ final class DeletedMembers {
         return departed.poolId() == other.poolId() && departed.key().equals(other.key());
     }
 
+    /** Only NAT matches replies by the member's address and port, so the other modes have no keys. */
     private static List<ReplyKey> keys(Model model, int poolId, Member member) {
         List<ReplyKey> keys = new ArrayList<>();
+        if (model.forwardingOf(poolId) != Forwarding.NAT) {
+            return keys;
+        }
         for (Listener listener : model.listenersReaching(poolId)) {
             keys.add(new ReplyKey(listener, member));
         }

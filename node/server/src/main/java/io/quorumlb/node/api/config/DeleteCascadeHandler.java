@@ -54,6 +54,14 @@ final class DeleteCascadeHandler {
         for (Pool pool : model.pools().values()) {
             edits.addAll(members(model, pool, member -> member.segmentId() == segment.id()));
         }
+        model.listeners().values().stream()
+                .filter(listener -> segment.contains(listener.vip()))
+                .forEach(listener -> edits.add(new Command.DeleteListener(listener.name())));
+        // A load balancer with another VIP elsewhere is not deleted, so the state machine rejects the change and names
+        // it.
+        model.loadBalancers().values().stream()
+                .filter(loadBalancer -> loadBalancer.vips().stream().allMatch(segment::contains))
+                .forEach(loadBalancer -> edits.add(new Command.DeleteLoadBalancer(loadBalancer.name())));
         edits.add(new Command.DeleteSegment(segment.name()));
         return edits;
     }

@@ -44,7 +44,7 @@ final class FieldChecks {
                                 .setPrefix("192.0.2.0/24")
                                 .build(),
                         sample -> ModelCodec.fromWire((Segment) sample),
-                        List.of("name", "prefix,prefix6,gateways", "labels"));
+                        List.of("name", "prefix,prefix6,gateways", "router", "router6", "source_addresses", "labels"));
             case Pool pool ->
                 check(
                         pool,
@@ -71,6 +71,7 @@ final class FieldChecks {
                                 "monitor.service",
                                 "monitor.tls,monitor.tls_name,monitor.tls_authority",
                                 "monitor.port",
+                                "monitor.address",
                                 "monitor.interval_millis",
                                 "monitor.timeout_millis",
                                 "monitor.fast_interval_millis",
@@ -102,6 +103,7 @@ final class FieldChecks {
                                         : "vip",
                                 "port,protocol,port_last,all_ports,member_port,affinity",
                                 "when_empty,fallback_pool",
+                                "max_new_connections_per_second",
                                 "labels"));
             default -> Map.of();
         };

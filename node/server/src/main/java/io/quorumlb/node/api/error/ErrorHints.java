@@ -37,9 +37,14 @@ public final class ErrorHints {
                     ? ApiErrors.withMessage(error, message + hint(missing.group(2), names(missing, model)))
                     : error;
         }
-        return code == Status.Code.ALREADY_EXISTS && TAKEN.matcher(message).find()
-                ? ApiErrors.withMessage(error, TAKEN.matcher(message).replaceFirst("$1 is taken by $2"))
-                : error;
+        Matcher taken = TAKEN.matcher(message);
+        if (code != Status.Code.ALREADY_EXISTS || !taken.find()) {
+            return error;
+        }
+        String alternative = taken.group(2).startsWith("member ")
+                ? ": a second pool can have this address and port only with forwarding source_nat or direct"
+                : "";
+        return ApiErrors.withMessage(error, taken.replaceFirst("$1 is taken by $2") + alternative);
     }
 
     private static List<String> names(Matcher missing, Model model) {

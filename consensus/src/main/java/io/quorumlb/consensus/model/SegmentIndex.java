@@ -1,8 +1,5 @@
-package io.quorumlb.consensus.machine;
+package io.quorumlb.consensus.model;
 
-import io.quorumlb.consensus.model.IpPrefix;
-import io.quorumlb.consensus.model.Model;
-import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import java.util.ArrayList;
@@ -24,8 +21,8 @@ final class SegmentIndex {
     private final SortedMap<IpAddress, List<Segment>> byNetworkAddress = new TreeMap<>();
     private final SortedMap<IpFamily, SortedSet<Integer>> prefixLengths = new TreeMap<>();
 
-    SegmentIndex(Model model) {
-        for (Segment segment : model.segments().values()) {
+    SegmentIndex(IdMap<Segment> segments) {
+        for (Segment segment : segments.values()) {
             for (Segment.Network network : segment.networks()) {
                 IpPrefix prefix = network.prefix();
                 byNetworkAddress
