@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.flow;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -204,9 +205,11 @@ public sealed interface Action {
      *     next action and leaves them unset
      * @param commit whether to commit the connection
      * @param force whether to first delete an existing entry that was created in the opposite direction
-     * @param onCommit actions that write the connection's mark; only allowed with {@code commit}
+     * @param onCommit actions that write the connection's mark or label; only allowed with {@code commit}
+     * @param nat the address translation; anything but {@link Nat#EXISTING} requires {@code commit}
      */
-    record Conntrack(int zone, int next, boolean commit, boolean force, List<Action> onCommit) implements Action {
+    record Conntrack(int zone, int next, boolean commit, boolean force, List<Action> onCommit, Optional<Nat> nat)
+            implements Action {
         /** Table number that means no recirculation. */
         public static final int NO_RECIRCULATION = 0xff;
 
@@ -216,9 +219,22 @@ public sealed interface Action {
             if (zone < 0 || zone > 0xffff || next < 0 || next > NO_RECIRCULATION) {
                 throw new IllegalArgumentException("ct: zone %d or table %d is out of range".formatted(zone, next));
             }
-            if (!commit && (force || !onCommit.isEmpty())) {
-                throw new IllegalArgumentException("ct: force and exec require commit");
+            if (!commit
+                    && (force
+                            || !onCommit.isEmpty()
+                            || !nat.orElse(Nat.EXISTING).equals(Nat.EXISTING))) {
+                throw new IllegalArgumentException("ct: force, exec and a new translation require commit");
             }
+        }
+
+        /** Creates the action without address translation. */
+        public Conntrack(int zone, int next, boolean commit, boolean force, List<Action> onCommit) {
+            this(zone, next, commit, force, onCommit, Optional.empty());
+        }
+
+        /** Returns this action with an address translation. */
+        public Conntrack with(Nat translation) {
+            return new Conntrack(zone, next, commit, force, onCommit, Optional.of(translation));
         }
 
         /** Looks up the packet's connection without committing it. */
@@ -237,7 +253,8 @@ public sealed interface Action {
                     ? ""
                     : onCommit.stream().map(Action::toString).collect(Collectors.joining(",", ",exec(", ")"));
             return "ct(" + (commit ? "commit," : "") + (force ? "force," : "")
-                    + (next == NO_RECIRCULATION ? "" : "table=" + next + ",") + "zone=" + zone + exec + ")";
+                    + (next == NO_RECIRCULATION ? "" : "table=" + next + ",") + "zone=" + zone
+                    + nat.map(translation -> "," + translation).orElse("") + exec + ")";
         }
     }
 

@@ -27,6 +27,22 @@ public sealed interface ConntrackZones {
         return announced() + 2;
     }
 
+    /**
+     * Returns the zone of source NAT connections between clients and VIPs. This zone and the next two are also those of
+     * the highest pool IDs, whose entries have other keys.
+     */
+    int clientSide();
+
+    /** Returns the zone of source NAT connections between source addresses and members. */
+    default int memberSide() {
+        return clientSide() - 1;
+    }
+
+    /** Returns the zone of the UDP flows that a listener's connection rate limit has admitted. */
+    default int admitted() {
+        return clientSide() - 2;
+    }
+
     /** Returns true if the node may use and flush the zone. */
     boolean contains(int zone);
 
@@ -48,6 +64,11 @@ public sealed interface ConntrackZones {
         @Override
         public int announced() {
             return ZONE_MAX - 2;
+        }
+
+        @Override
+        public int clientSide() {
+            return announced() - 1;
         }
 
         @Override
@@ -109,6 +130,11 @@ public sealed interface ConntrackZones {
         @Override
         public int announced() {
             return first;
+        }
+
+        @Override
+        public int clientSide() {
+            return last;
         }
 
         @Override

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
  *
  * <p>The order is canonical: a field follows its prerequisites ({@code eth_type}, then {@code ip_proto}, then {@code
  * tcp_dst}), because the switch checks prerequisites while it parses. A value has a low and a high 64-bit word. The
- * high word is zero except for IPv6 addresses and their scratch register.
+ * high word is zero except for IPv6 addresses, their scratch register and the conntrack label.
  */
 public enum Field {
     IN_PORT("in_port", OxmClass.OPENFLOW_BASIC, 0, 32, Format.PORT),
@@ -48,11 +48,18 @@ public enum Field {
     REG3("reg3", OxmClass.NXM_1, 3, 32, Format.HEX),
     REG4("reg4", OxmClass.NXM_1, 4, 32, Format.HEX),
     REG5("reg5", OxmClass.NXM_1, 5, 32, Format.HEX),
+    REG6("reg6", OxmClass.NXM_1, 6, 32, Format.HEX),
+    REG7("reg7", OxmClass.NXM_1, 7, 32, Format.HEX),
+    REG12("reg12", OxmClass.NXM_1, 12, 32, Format.HEX),
+    REG13("reg13", OxmClass.NXM_1, 13, 32, Format.HEX),
+    REG14("reg14", OxmClass.NXM_1, 14, 32, Format.HEX),
     XXREG2("xxreg2", OxmClass.NXM_1, 113, 128, Format.HEX),
     /** The packet's conntrack state: see {@link Action.Conntrack}. */
     CT_STATE("ct_state", OxmClass.NXM_1, 105, 32, Format.HEX),
     /** The conntrack mark of the packet's connection. */
     CT_MARK("ct_mark", OxmClass.NXM_1, 107, 32, Format.HEX),
+    /** The conntrack label of the packet's connection. */
+    CT_LABEL("ct_label", OxmClass.NXM_1, 108, 128, Format.HEX),
     /** The datapath hash. Readable in a bucket of a group that selects by it; no flow may match it. */
     DP_HASH("dp_hash", OxmClass.NXM_1, 35, 32, Format.HEX);
 

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.Nat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -98,6 +99,7 @@ final class ActionCodec {
                 .writeByte(conntrack.next())
                 .writeZero(3)
                 .writeShort(0);
+        conntrack.nat().ifPresent(nat -> NatCodec.encode(nat, out));
         conntrack.onCommit().forEach(action -> encode(action, out));
         finish(start, out);
     }
@@ -206,9 +208,13 @@ final class ActionCodec {
         if ((flags & ~(NX_CT_F_COMMIT | NX_CT_F_FORCE)) != 0 || zoneField != 0 || helper != 0) {
             return Optional.empty();
         }
+        Optional<Nat> nat = NatCodec.decodeNext(in);
         List<Action> onCommit = decodeAll(in);
-        return commit || (!force && onCommit.isEmpty())
-                ? Optional.of(new Action.Conntrack(zone, next, commit, force, onCommit))
+        return commit
+                        || (!force
+                                && onCommit.isEmpty()
+                                && nat.orElse(Nat.EXISTING).equals(Nat.EXISTING))
+                ? Optional.of(new Action.Conntrack(zone, next, commit, force, onCommit, nat))
                 : Optional.empty();
     }
 

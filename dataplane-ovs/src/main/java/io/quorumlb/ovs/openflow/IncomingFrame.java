@@ -1,9 +1,13 @@
 package io.quorumlb.ovs.openflow;
 
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Match;
+
 /** A frame that a flow has sent to the controller. */
 public final class IncomingFrame {
     private final long cookie;
     private final int port;
+    private final Match fields;
     private final byte[] frame;
 
     /**
@@ -11,9 +15,11 @@ public final class IncomingFrame {
      *
      * @param cookie cookie of the flow
      * @param port OpenFlow input port
+     * @param fields the packet's registers and other metadata
      * @param frame the frame, possibly truncated; copied
      */
-    public IncomingFrame(long cookie, int port, byte[] frame) {
+    public IncomingFrame(long cookie, int port, Match fields, byte[] frame) {
+        this.fields = fields;
         this.cookie = cookie;
         this.port = port;
         this.frame = frame.clone();
@@ -27,6 +33,11 @@ public final class IncomingFrame {
     /** Returns the OpenFlow input port. */
     public int port() {
         return port;
+    }
+
+    /** Returns the value that a register had when the packet was sent to the controller. */
+    public long register(Field register) {
+        return fields.term(register).map(Match.Term::value).orElse(0L);
     }
 
     /** Returns the frame, possibly truncated. */

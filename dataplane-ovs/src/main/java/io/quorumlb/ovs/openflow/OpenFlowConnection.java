@@ -157,7 +157,7 @@ public final class OpenFlowConnection implements AutoCloseable {
      * @param packetInHandler receives the flow's cookie and the start of the frame, and returns the frames to send in
      *     response. It runs on the event loop, so it must not block or throw for any input
      */
-    public void setPacketInHandler(Function<IncomingFrame, List<OutgoingFrame>> packetInHandler) {
+    public void setPacketInHandler(Function<IncomingFrame, List<? extends PacketInResponse>> packetInHandler) {
         handler.setPacketInHandler(packetInHandler);
     }
 

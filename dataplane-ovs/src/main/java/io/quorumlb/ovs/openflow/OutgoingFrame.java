@@ -4,7 +4,7 @@ import io.quorumlb.ovs.flow.Action;
 import java.util.List;
 
 /** The frame and actions of a packet-out. */
-public final class OutgoingFrame {
+public final class OutgoingFrame implements PacketInResponse {
     private final byte[] bytes;
     private final List<Action> actions;
 

@@ -2,6 +2,8 @@ package io.quorumlb.ovs.openflow;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Match;
@@ -19,6 +21,15 @@ final class RequestEncoder {
     private static final int MONITOR_ID = 1;
 
     private static final int NXT_CT_FLUSH_ZONE = 29;
+    private static final int NXT_CT_FLUSH = 32;
+    private static final int NXT_CT_ORIG_TUPLE = 0;
+    private static final int NXT_CT_ZONE_ID = 2;
+    private static final int NXT_CT_TUPLE_SRC = 0;
+    private static final int NXT_CT_TUPLE_DST = 1;
+    private static final int NXT_CT_TUPLE_SRC_PORT = 2;
+    private static final int NXT_CT_TUPLE_DST_PORT = 3;
+    /** A header of 8 bytes, two addresses of 24 and two ports of 8. */
+    private static final int CT_TUPLE_LENGTH = 72;
 
     private static final int OFPFMF_ADD = 1 << 1;
     private static final int OFPFMF_REMOVED = 1 << 2;
@@ -133,6 +144,33 @@ final class RequestEncoder {
         out.writeInt(Wire.NX_VENDOR_ID).writeInt(NXT_CT_FLUSH_ZONE);
         out.writeZero(6).writeShort(zone);
         Wire.finish(out, start);
+    }
+
+    /** Deletes one conntrack entry. Open vSwitch supports this from version 3.1. */
+    static void flushConnection(PacketInResponse.FlushConnection flush, int xid, ByteBuf out) {
+        int start = Wire.begin(out, Wire.OFPT_EXPERIMENTER, xid);
+        out.writeInt(Wire.NX_VENDOR_ID).writeInt(NXT_CT_FLUSH);
+        out.writeByte(flush.protocol()).writeZero(7);
+        out.writeShort(NXT_CT_ORIG_TUPLE).writeShort(CT_TUPLE_LENGTH).writeZero(4);
+        addressProperty(NXT_CT_TUPLE_SRC, flush.source(), out);
+        addressProperty(NXT_CT_TUPLE_DST, flush.destination(), out);
+        shortProperty(NXT_CT_TUPLE_SRC_PORT, flush.sourcePort(), out);
+        shortProperty(NXT_CT_TUPLE_DST_PORT, flush.destinationPort(), out);
+        shortProperty(NXT_CT_ZONE_ID, flush.zone(), out);
+        Wire.finish(out, start);
+    }
+
+    /** Writes an IPv6 address, or an IPv4 address mapped to one. */
+    private static void addressProperty(int type, IpAddress address, ByteBuf out) {
+        out.writeShort(type).writeShort(20);
+        if (address.family() == IpFamily.IPV4) {
+            out.writeZero(10).writeShort(0xffff);
+        }
+        out.writeBytes(address.bytes()).writeZero(4);
+    }
+
+    private static void shortProperty(int type, int value, ByteBuf out) {
+        out.writeShort(type).writeShort(8).writeShort(value).writeZero(2);
     }
 
     /** Writes a packet-out with the given actions. */

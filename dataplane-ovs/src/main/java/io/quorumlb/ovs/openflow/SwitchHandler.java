@@ -35,7 +35,7 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     private volatile @Nullable ChannelHandlerContext context;
     private volatile @Nullable Exchange exchange;
     private volatile @Nullable OpenFlowException failure;
-    private volatile @Nullable Function<IncomingFrame, List<OutgoingFrame>> packetInHandler;
+    private volatile @Nullable Function<IncomingFrame, List<? extends PacketInResponse>> packetInHandler;
     private volatile long lastReceivedNanos = System.nanoTime();
     private boolean helloReceived;
     private int monitorXid;
@@ -146,7 +146,7 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     }
 
     /** Subscribes to packet-ins and sets their handler. Thread-safe. */
-    void setPacketInHandler(Function<IncomingFrame, List<OutgoingFrame>> handler) {
+    void setPacketInHandler(Function<IncomingFrame, List<? extends PacketInResponse>> handler) {
         packetInHandler = handler;
         ChannelHandlerContext open = context;
         if (open != null) {
@@ -159,16 +159,25 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
             waiting.onPacketIn(packet);
             return;
         }
-        Function<IncomingFrame, List<OutgoingFrame>> handler = packetInHandler;
+        Function<IncomingFrame, List<? extends PacketInResponse>> handler = packetInHandler;
         Optional<Match.Term> port = packet.fields().term(Field.IN_PORT);
         // Drop the packet while the channel is busy with flow changes. The sender will retransmit.
         if (handler == null || port.isEmpty() || !from.channel().isWritable()) {
             return;
         }
         handler.apply(new IncomingFrame(
-                        packet.cookie(), (int) port.get().value(), ByteBufUtil.decodeHexDump(packet.frame())))
-                .forEach(response -> send(
-                        from, (xid, out) -> RequestEncoder.packetOut(response.bytes(), response.actions(), xid, out)));
+                        packet.cookie(),
+                        (int) port.get().value(),
+                        packet.fields(),
+                        ByteBufUtil.decodeHexDump(packet.frame())))
+                .forEach(response -> send(from, (xid, out) -> encode(response, xid, out)));
+    }
+
+    private static void encode(PacketInResponse response, int xid, ByteBuf out) {
+        switch (response) {
+            case OutgoingFrame frame -> RequestEncoder.packetOut(frame.bytes(), frame.actions(), xid, out);
+            case PacketInResponse.FlushConnection flush -> RequestEncoder.flushConnection(flush, xid, out);
+        }
     }
 
     private void onHello(ChannelHandlerContext from, Message message) {

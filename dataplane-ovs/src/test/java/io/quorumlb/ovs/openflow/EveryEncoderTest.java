@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
@@ -12,6 +13,7 @@ import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
+import io.quorumlb.ovs.flow.Nat;
 import io.quorumlb.testing.OvsTools;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -101,6 +104,12 @@ class EveryEncoderTest {
                         List.of(new Action.Move(Field.REG5, Field.CT_MARK))));
         actions.put(
                 "Conntrack force", new Action.Conntrack(7, Action.Conntrack.NO_RECIRCULATION, true, true, List.of()));
+        var commit = new Action.Conntrack(7, 12, true, List.of(new Action.Move(Field.ETH_SRC, Field.CT_LABEL)));
+        actions.put("Conntrack nat", new Action.Conntrack(7, 12).with(Nat.EXISTING));
+        actions.put("Conntrack nat side", commit.with(new Nat(Nat.Side.DESTINATION, Optional.empty(), 0, 0)));
+        actions.put("Conntrack nat address", commit.with(Nat.destination(IpAddress.parse("10.20.0.21"), 0)));
+        actions.put("Conntrack nat port", commit.with(Nat.destination(IpAddress.parse("fd00:20::21"), 8080)));
+        actions.put("Conntrack nat ports", commit.with(Nat.source(IpAddress.parse("10.20.0.251"), 1024, 65535)));
         actions.put("ConntrackClear", new Action.ConntrackClear());
         for (Action.PacketFields fields : Action.PacketFields.values()) {
             actions.put("Multipath " + fields, new Action.Multipath(fields, 1, 1023, Field.REG1));
@@ -134,6 +143,9 @@ class EveryEncoderTest {
         requests.put("RequestEncoder.addMeter", out -> RequestEncoder.addMeter(new Meter(7, 1000, 200), 9, out));
         requests.put("RequestEncoder.modifyMeter", out -> RequestEncoder.modifyMeter(new Meter(7, 1000, 200), 9, out));
         requests.put("RequestEncoder.flushZone", out -> RequestEncoder.flushZone(7, 9, out));
+        var flush = new PacketInResponse.FlushConnection(
+                7, IpAddress.parse("10.40.0.10"), IpAddress.parse("10.99.0.10"), 6, 4711, 80);
+        requests.put("RequestEncoder.flushConnection", out -> RequestEncoder.flushConnection(flush, 9, out));
         requests.put("RequestEncoder.packetOut", out -> RequestEncoder.packetOut(3, frame(), 10, out));
         requests.put(
                 "RequestEncoder.bundleControl",
@@ -184,9 +196,15 @@ class EveryEncoderTest {
                     REG3,
                     REG4,
                     REG5,
+                    REG6,
+                    REG7,
+                    REG12,
+                    REG13,
+                    REG14,
                     XXREG2,
                     CT_STATE,
                     CT_MARK,
+                    CT_LABEL,
                     DP_HASH -> Match.of();
             case IP_PROTO, IP_FRAG, IP_TTL, IPV4_SRC, IPV4_DST -> ipv4;
             case IPV6_SRC, IPV6_DST -> ipv6;
@@ -254,10 +272,16 @@ class EveryEncoderTest {
                     REG3,
                     REG4,
                     REG5,
+                    REG6,
+                    REG7,
+                    REG12,
+                    REG13,
+                    REG14,
                     XXREG2,
                     TCP_FLAGS,
                     CT_STATE,
-                    CT_MARK -> true;
+                    CT_MARK,
+                    CT_LABEL -> true;
         };
     }
 

@@ -28,9 +28,15 @@ final class Classifier {
             Field.REG3,
             Field.REG4,
             Field.REG5,
+            Field.REG6,
+            Field.REG7,
+            Field.REG12,
+            Field.REG13,
+            Field.REG14,
             Field.XXREG2,
             Field.CT_STATE,
             Field.CT_MARK,
+            Field.CT_LABEL,
             Field.TCP_FLAGS);
 
     /** The number of flows that a packet may match before the switch drops it. */
@@ -38,11 +44,6 @@ final class Classifier {
 
     private static final int IPPROTO_TCP = 6;
     private static final int SYN = 2;
-
-    /** The conntrack state of a packet of a new connection. */
-    private static final int TRACKED_NEW = 0x21;
-
-    private static final int TRACKED_REPLY = 0x2a;
 
     private static final int IN_PORT = FieldIndex.of(Field.IN_PORT);
     private static final int TTL = FieldIndex.of(Field.IP_TTL);
@@ -124,154 +125,139 @@ final class Classifier {
             Optional<SimulatedConntrack> conntrack,
             Consumer<Packet> onFinish) {
         long[] fields = packet.values();
-        Verdict verdict = forward(fields, onMatch, conntrack);
-        onFinish.accept(Packet.withRegisters(fields));
-        return verdict;
-    }
-
-    private Verdict forward(long[] fields, Consumer<FlowKey> onMatch, Optional<SimulatedConntrack> conntrack) {
         // A TCP packet without flags counts as the SYN of a new connection.
         if (fields[FieldIndex.of(Field.TCP_FLAGS)] == 0 && fields[FieldIndex.of(Field.IP_PROTO)] == IPPROTO_TCP) {
             fields[FieldIndex.of(Field.TCP_FLAGS)] = SYN;
         }
-        var path = new ArrayList<FlowKey>();
-        var departures = new ArrayList<Verdict.Departure>();
-        var cause = Verdict.Cause.FLOW;
-        int table = 0;
-        int next = 0;
-        while (next >= 0) {
-            table = next;
-            next = -1;
+        var traversal = new Traversal(onMatch, conntrack);
+        traversal.lookUp(0, fields);
+        onFinish.accept(Packet.withRegisters(fields));
+        return traversal.verdict();
+    }
+
+    /** One packet's way through the tables. */
+    private final class Traversal {
+        private final Consumer<FlowKey> onMatch;
+        private final Optional<SimulatedConntrack> conntrack;
+        private final List<FlowKey> path = new ArrayList<>();
+        private final List<Verdict.Departure> departures = new ArrayList<>();
+        private Verdict.Cause cause = Verdict.Cause.FLOW;
+        private int lastTable;
+        /** Set when no further action may run. */
+        private boolean aborted;
+
+        Traversal(Consumer<FlowKey> onMatch, Optional<SimulatedConntrack> conntrack) {
+            this.onMatch = onMatch;
+            this.conntrack = conntrack;
+        }
+
+        Verdict verdict() {
+            return departures.isEmpty()
+                    ? new Verdict.Dropped(lastTable, cause, path)
+                    : new Verdict.Sent(departures, path);
+        }
+
+        void lookUp(int table, long[] fields) {
+            lastTable = table;
             Optional<Flow> flow = find(table, fields);
             if (flow.isEmpty()) {
                 cause = Verdict.Cause.NO_FLOW;
-                break;
+                return;
             }
             path.add(flow.get().key());
             if (path.size() > PATH_MAX) {
-                cause = Verdict.Cause.CIRCLE;
-                break;
+                abort(Verdict.Cause.CIRCLE);
+                return;
             }
             onMatch.accept(flow.get().key());
             for (Instruction instruction : flow.get().instructions()) {
+                if (aborted) {
+                    return;
+                }
                 switch (instruction) {
-                    case Instruction.ApplyActions(List<Action> actions)
-                    when actions.getFirst() instanceof Action.ToGroup(int id) -> next = toGroup(id, fields);
-                    case Instruction.ApplyActions(List<Action> actions)
-                    when actions.getLast() instanceof Action.Conntrack track
-                            && track.next() != Action.Conntrack.NO_RECIRCULATION -> {
-                        apply(actions.subList(0, actions.size() - 1), fields, departures, conntrack);
-                        track(track, fields, conntrack);
-                        next = track.next();
-                    }
-                    case Instruction.ApplyActions(List<Action> actions) -> {
-                        Optional<Verdict.Cause> stopped = apply(actions, fields, departures, conntrack);
-                        if (stopped.isPresent()) {
-                            cause = stopped.get();
-                        }
-                        if (cause == Verdict.Cause.TIME_TO_LIVE) {
-                            return verdict(departures, table, cause, path);
-                        }
-                    }
-                    case Instruction.GotoTable(int target) -> next = target;
+                    case Instruction.ApplyActions(List<Action> actions) -> apply(actions, fields);
+                    case Instruction.GotoTable(int target) -> lookUp(target, fields);
                     case Instruction.Unrecognised unknown ->
                         throw new IllegalStateException("the simulated switch does not support " + unknown);
                 }
             }
         }
-        return verdict(departures, table, cause, path);
-    }
 
-    /** Executes a group's actions and returns the next table. A missing group drops the packet. */
-    private int toGroup(int id, long[] fields) {
-        Group group = groups.get(id);
-        if (group == null) {
-            return -1;
+        private void abort(Verdict.Cause reason) {
+            cause = reason;
+            aborted = true;
         }
-        if (!(group.selection() instanceof Group.Selection.DatapathHash hash)) {
-            throw new IllegalStateException("the simulated switch does not support " + group);
-        }
-        int next = -1;
-        for (Action action : group.actions()) {
-            switch (action) {
-                case Action.Move(var _, int _, Field register, int _, int bits) ->
-                    fields[FieldIndex.of(register)] = PacketHash.datapath(fields, hash.basis(), 1 << bits);
-                case Action.Resubmit(int table) -> next = table;
-                default -> throw new IllegalStateException("the simulated switch does not support " + group);
+
+        private void apply(List<Action> actions, long[] fields) {
+            for (int i = 0; i < actions.size() && !aborted; i++) {
+                switch (actions.get(i)) {
+                    case Action.Output(int port) -> {
+                        if (port == (int) fields[IN_PORT] || !portExists.test(port)) {
+                            cause = Verdict.Cause.PORT;
+                        } else {
+                            departures.add(new Verdict.Departure(port, Packet.of(fields)));
+                        }
+                    }
+                    case Action.InPort _ ->
+                        departures.add(new Verdict.Departure((int) fields[IN_PORT], Packet.of(fields)));
+                    case Action.SetField set -> {
+                        write(fields, FieldIndex.of(set.field()), set.value(), set.mask());
+                        write(fields, FieldIndex.high(set.field()), set.high(), set.maskHigh());
+                    }
+                    case Action.Move move -> move(move, fields);
+                    case Action.DecTtl _ -> {
+                        if (fields[TTL] <= 1) {
+                            abort(Verdict.Cause.TIME_TO_LIVE);
+                        } else {
+                            fields[TTL]--;
+                        }
+                    }
+                    case Action.Multipath(var reads, int basis, int maxLink, Field register) ->
+                        fields[FieldIndex.of(register)] = PacketHash.link(fields, reads, basis, maxLink + 1);
+                    case Action.Controller _, Action.ToMeter _ -> {
+                        // The simulation has no controller to receive packets, and no time in which a meter could
+                        // overflow.
+                    }
+                    case Action.ConntrackClear _ -> SimulatedConntrack.clear(fields);
+                    case Action.Conntrack track -> track(track, fields, i == actions.size() - 1);
+                    case Action.ToGroup(int id) -> toGroup(id, fields);
+                    case Action.Resubmit(int table) -> lookUp(table, fields);
+                    case Action.Unrecognised unknown ->
+                        throw new IllegalStateException("the simulated switch does not support " + unknown);
+                }
             }
         }
-        return next;
-    }
 
-    private void track(Action.Conntrack track, long[] fields, Optional<SimulatedConntrack> conntrack) {
-        int mark = FieldIndex.of(Field.CT_MARK);
-        fields[mark] = conntrack.map(known -> known.mark(track.zone(), fields)).orElse(0L);
-        apply(track.onCommit(), fields, new ArrayList<>(), conntrack);
-        if (track.commit()) {
-            conntrack.ifPresent(known -> known.commit(track.zone(), fields, fields[mark]));
-        }
-        boolean reply =
-                conntrack.filter(known -> known.isReply(track.zone(), fields)).isPresent();
-        fields[FieldIndex.of(Field.CT_STATE)] = reply ? TRACKED_REPLY : TRACKED_NEW;
-    }
-
-    private static void forgetTracked(long[] fields) {
-        fields[FieldIndex.of(Field.CT_STATE)] = 0;
-        fields[FieldIndex.of(Field.CT_MARK)] = 0;
-    }
-
-    private static Verdict verdict(
-            List<Verdict.Departure> departures, int table, Verdict.Cause cause, List<FlowKey> path) {
-        return departures.isEmpty() ? new Verdict.Dropped(table, cause, path) : new Verdict.Sent(departures, path);
-    }
-
-    /** Executes actions in order. Returns the cause if the packet was not sent or is dropped. */
-    private Optional<Verdict.Cause> apply(
-            List<Action> actions,
-            long[] fields,
-            List<Verdict.Departure> departures,
-            Optional<SimulatedConntrack> conntrack) {
-        Optional<Verdict.Cause> stopped = Optional.empty();
-        for (Action action : actions) {
-            switch (action) {
-                case Action.Output(int port) -> {
-                    if (port == (int) fields[IN_PORT] || !portExists.test(port)) {
-                        stopped = Optional.of(Verdict.Cause.PORT);
-                    } else {
-                        departures.add(new Verdict.Departure(port, Packet.of(fields)));
-                    }
+        /** Executes a group's actions. A missing group drops the packet. */
+        private void toGroup(int id, long[] fields) {
+            Group group = groups.get(id);
+            if (group == null) {
+                return;
+            }
+            if (!(group.selection() instanceof Group.Selection.DatapathHash hash)) {
+                throw new IllegalStateException("the simulated switch does not support " + group);
+            }
+            for (Action action : group.actions()) {
+                switch (action) {
+                    case Action.Move(var _, int _, Field register, int _, int bits) ->
+                        fields[FieldIndex.of(register)] = PacketHash.datapath(fields, hash.basis(), 1 << bits);
+                    case Action.Resubmit(int table) -> lookUp(table, fields);
+                    default -> throw new IllegalStateException("the simulated switch does not support " + group);
                 }
-                case Action.InPort _ -> departures.add(new Verdict.Departure((int) fields[IN_PORT], Packet.of(fields)));
-                case Action.SetField set -> {
-                    write(fields, FieldIndex.of(set.field()), set.value(), set.mask());
-                    write(fields, FieldIndex.high(set.field()), set.high(), set.maskHigh());
-                }
-                case Action.Move move -> move(move, fields);
-                case Action.DecTtl _ -> {
-                    if (fields[TTL] <= 1) {
-                        return Optional.of(Verdict.Cause.TIME_TO_LIVE);
-                    }
-                    fields[TTL]--;
-                }
-                case Action.Multipath(var reads, int basis, int maxLink, Field register) ->
-                    fields[FieldIndex.of(register)] = PacketHash.link(fields, reads, basis, maxLink + 1);
-                case Action.Controller _, Action.ToMeter _ -> {
-                    // The simulation has no controller to receive packets, and no time in which a meter could overflow.
-                }
-                case Action.ConntrackClear _ -> forgetTracked(fields);
-                case Action.Conntrack track
-                when track.next() == Action.Conntrack.NO_RECIRCULATION -> {
-                    track(track, fields, conntrack);
-                    // The packet continues untracked, whatever its earlier conntrack state.
-                    forgetTracked(fields);
-                }
-                case Action.ToGroup _, Action.Resubmit _, Action.Conntrack _ ->
-                    throw new IllegalStateException("must be the last and only action: " + action);
-                case Action.Unrecognised unknown ->
-                    throw new IllegalStateException("the simulated switch does not support " + unknown);
             }
         }
-        return stopped;
+
+        /** A recirculation that further actions follow works on a copy of the packet, which continues untracked. */
+        private void track(Action.Conntrack track, long[] fields, boolean last) {
+            conntrack.orElseGet(SimulatedConntrack::new).track(track, fields, () -> apply(track.onCommit(), fields));
+            boolean recirculates = track.next() != Action.Conntrack.NO_RECIRCULATION;
+            if (recirculates) {
+                lookUp(track.next(), last ? fields : fields.clone());
+            }
+            if (!recirculates || !last) {
+                SimulatedConntrack.clear(fields);
+            }
+        }
     }
 
     private static void write(long[] fields, int word, long value, long mask) {

@@ -70,8 +70,25 @@ public final class FlowRules {
     /** Returns true if every matching packet has the field. */
     private static boolean hasPrerequisites(Match match, Field field) {
         return switch (field) {
-            case IN_PORT, ETH_DST, ETH_SRC, ETH_TYPE, REG0, REG1, REG2, REG3, REG4, REG5, XXREG2, CT_STATE, CT_MARK ->
-                true;
+            case IN_PORT,
+                    ETH_DST,
+                    ETH_SRC,
+                    ETH_TYPE,
+                    REG0,
+                    REG1,
+                    REG2,
+                    REG3,
+                    REG4,
+                    REG5,
+                    REG6,
+                    REG7,
+                    REG12,
+                    REG13,
+                    REG14,
+                    XXREG2,
+                    CT_STATE,
+                    CT_MARK,
+                    CT_LABEL -> true;
             case DP_HASH -> false;
             case IP_PROTO, IP_FRAG, IP_TTL ->
                 matchesExactly(match, Field.ETH_TYPE, ETH_TYPE_IPV4)
