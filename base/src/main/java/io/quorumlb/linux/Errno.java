@@ -6,11 +6,15 @@ package io.quorumlb.linux;
  */
 final class Errno {
     static final int EPERM = 1;
+    static final int ENOENT = 2;
     static final int EINTR = 4;
     static final int EAGAIN = 11;
     static final int EACCES = 13;
+    static final int EBUSY = 16;
+    static final int EEXIST = 17;
     static final int ENODEV = 19;
     static final int EPROTO = 71;
+    static final int EOPNOTSUPP = 95;
     static final int ENOBUFS = 105;
 
     private Errno() {}
@@ -18,19 +22,21 @@ final class Errno {
     static String describe(int errno) {
         String name = switch (errno) {
             case EPERM -> "EPERM, not permitted";
+            case ENOENT -> "ENOENT, no such object or kernel module";
             case EINTR -> "EINTR, interrupted";
             case 6 -> "ENXIO, the interface is gone";
             case EAGAIN -> "EAGAIN, timed out";
             case 12 -> "ENOMEM, out of memory";
             case EACCES -> "EACCES, permission denied";
-            case 16 -> "EBUSY, busy";
+            case EBUSY -> "EBUSY, busy";
+            case EEXIST -> "EEXIST, already exists";
             case ENODEV -> "ENODEV, no such interface";
             case 22 -> "EINVAL, invalid argument";
             case 23 -> "ENFILE, too many open files in the system";
             case 24 -> "EMFILE, too many open files in this process";
             case EPROTO -> "EPROTO, malformed response";
             case 93 -> "EPROTONOSUPPORT, protocol not supported";
-            case 95 -> "EOPNOTSUPP, operation not supported";
+            case EOPNOTSUPP -> "EOPNOTSUPP, operation not supported";
             case 97 -> "EAFNOSUPPORT, address family not supported";
             case 100 -> "ENETDOWN, the interface is down";
             case ENOBUFS -> "ENOBUFS, no buffer space";

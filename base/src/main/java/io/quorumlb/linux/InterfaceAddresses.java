@@ -1,12 +1,12 @@
 package io.quorumlb.linux;
 
+import io.quorumlb.net.Ipv6Address;
+import java.util.List;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
-import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
 
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Collections;
 import java.util.Optional;
@@ -15,12 +15,14 @@ import java.util.TreeSet;
 
 /** Reads and changes the addresses of this host's interfaces (rtnetlink(7)). */
 public final class InterfaceAddresses {
+    static final int IFA_ADDRESS = 1;
+    static final int IFA_FLAGS = 8;
+    static final int IFA_RT_PRIORITY = 9;
+    static final int IFA_F_NODAD = 0x02;
+
     private static final int RTM_GETADDR = 22;
     private static final int IFADDRMSG_BYTES = 8;
-    private static final int IFA_ADDRESS = 1;
     private static final int IFA_LOCAL = 2;
-    private static final int IFA_FLAGS = 8;
-    private static final int IFA_F_NODAD = 0x02;
     private static final int MULTICAST = 0xff;
     private static final int EADDRNOTAVAIL = 99;
 
@@ -32,48 +34,59 @@ public final class InterfaceAddresses {
      * @throws LinuxException if there is no such interface
      */
     public static SortedSet<InterfacePrefix> read(String name) throws LinuxException {
-        int index = NetworkInterfaces.index(name);
         SortedSet<InterfacePrefix> found = new TreeSet<>();
-        int socket = Netlink.open();
-        try (Arena arena = Arena.ofConfined()) {
-            Libc.send(
-                    socket,
-                    new NetlinkBatch()
-                            .message(RTM_GETADDR, NetlinkBatch.NLM_F_DUMP)
-                            .bytes(Netlink.AF_UNSPEC, 0, 0, 0)
-                            .number(0)
-                            .toDatagram(arena));
-            MemorySegment buffer = arena.allocate(Netlink.RECEIVE_BYTES, 8);
-            boolean last = false;
-            while (!last) {
-                MemorySegment response = buffer.asSlice(0, Libc.recv(socket, buffer));
-                for (MemorySegment message : NetlinkParser.messages(response, "dump of addresses")) {
-                    switch (message.get(JAVA_SHORT_UNALIGNED, 4)) {
-                        case Netlink.NLMSG_DONE -> last = true;
-                        case Netlink.NLMSG_ERROR -> Netlink.checkAck("dump of addresses", message);
-                        case Netlink.RTM_NEWADDR -> address(message, index).ifPresent(found::add);
-                        default -> {
-                            // No other message type was requested.
-                        }
-                    }
-                }
+        for (Entry entry : entries(name)) {
+            if (!entry.multicast()) {
+                found.add(new InterfacePrefix(entry.address(), entry.length()));
             }
-            return Collections.unmodifiableSortedSet(found);
-        } finally {
-            Libc.close(socket);
+        }
+        return Collections.unmodifiableSortedSet(found);
+    }
+
+    /** Returns the addresses of all interfaces, including link-local but not multicast addresses. */
+    public static SortedSet<IpAddress> readAll() throws LinuxException {
+        SortedSet<IpAddress> found = new TreeSet<>();
+        entries().stream().filter(entry -> !entry.multicast()).forEach(entry -> found.add(entry.address()));
+        return Collections.unmodifiableSortedSet(found);
+    }
+
+    /**
+     * An address in the kernel.
+     *
+     * @param metric the metric of its prefix route; 0 if it is not set
+     */
+    record Entry(int index, IpAddress address, int length, int metric) {
+        boolean multicast() {
+            return address instanceof Ipv6Address(long high, long _) && high >>> 56 == MULTICAST;
         }
     }
 
-    private static Optional<InterfacePrefix> address(MemorySegment message, int index) {
-        long attributes = Netlink.HEADER_BYTES + IFADDRMSG_BYTES;
-        if (message.byteSize() < attributes || message.get(JAVA_INT_UNALIGNED, Netlink.HEADER_BYTES + 4L) != index) {
-            return Optional.empty();
-        }
-        int length = Byte.toUnsignedInt(message.get(JAVA_BYTE, Netlink.HEADER_BYTES + 1L));
-        return NetlinkParser.attribute(message, attributes, IFA_LOCAL)
-                .or(() -> NetlinkParser.attribute(message, attributes, IFA_ADDRESS))
-                .filter(bytes -> bytes.length == 4 || Byte.toUnsignedInt(bytes[0]) != MULTICAST)
-                .map(bytes -> new InterfacePrefix(IpAddress.ofBytes(bytes), length));
+    static List<Entry> entries(String name) throws LinuxException {
+        int index = NetworkInterfaces.index(name);
+        return entries().stream().filter(entry -> entry.index() == index).toList();
+    }
+
+    private static List<Entry> entries() throws LinuxException {
+        NetlinkBatch request = new NetlinkBatch()
+                .message(RTM_GETADDR, NetlinkBatch.NLM_F_DUMP)
+                .bytes(Netlink.AF_UNSPEC, 0, 0, 0)
+                .number(0);
+        return NetlinkDump.read("dump of addresses", request).stream()
+                .flatMap(message -> entry(message).stream())
+                .toList();
+    }
+
+    private static Optional<Entry> entry(MemorySegment message) {
+        var attributes = NetlinkAttributes.of(message, IFADDRMSG_BYTES);
+        return attributes
+                .find(IFA_LOCAL)
+                .or(() -> attributes.find(IFA_ADDRESS))
+                .filter(bytes -> bytes.byteSize() == 4 || bytes.byteSize() == 16)
+                .map(bytes -> new Entry(
+                        message.get(JAVA_INT_UNALIGNED, Netlink.HEADER_BYTES + 4L),
+                        IpAddress.ofBytes(bytes.toArray(JAVA_BYTE)),
+                        Byte.toUnsignedInt(message.get(JAVA_BYTE, Netlink.HEADER_BYTES + 1L)),
+                        attributes.number(IFA_RT_PRIORITY)));
     }
 
     /**

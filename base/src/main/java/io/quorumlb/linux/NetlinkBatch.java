@@ -13,6 +13,7 @@ final class NetlinkBatch {
     static final int NLM_F_REQUEST = 0x1;
     static final int NLM_F_ACK = 0x4;
     static final int NLM_F_REPLACE = 0x100;
+    static final int NLM_F_EXCL = 0x200;
     static final int NLM_F_DUMP = 0x300;
     static final int NLM_F_CREATE = 0x400;
 
@@ -102,6 +103,17 @@ final class NetlinkBatch {
     /** Sends the batch on a routing socket and waits for its acknowledgements. */
     void execute(String operation) throws LinuxException {
         execute(operation, Netlink.open());
+    }
+
+    /** Like {@link #execute(String)}, but one error number means that the desired state holds already. */
+    void executeUnless(int ignoredErrno, String operation) throws LinuxException {
+        try {
+            execute(operation);
+        } catch (LinuxException e) {
+            if (e.errno() != ignoredErrno) {
+                throw e;
+            }
+        }
     }
 
     /** Sends the batch on a netfilter socket and waits for its acknowledgements. */

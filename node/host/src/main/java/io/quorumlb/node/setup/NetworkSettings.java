@@ -13,8 +13,9 @@ import java.util.List;
  * @param rundir the directory of the Open vSwitch sockets
  * @param datapathType the datapath type
  * @param portType the port type of the userspace datapath
- * @param links the networks; empty if they are managed externally
- * @param control the node's control address, which is outside these networks
+ * @param links the networks on dedicated interfaces
+ * @param shared the networks on interfaces that the host keeps
+ * @param control the node's control address, which is outside the dedicated networks
  */
 public record NetworkSettings(
         String bridge,
@@ -22,12 +23,30 @@ public record NetworkSettings(
         DatapathType datapathType,
         PortType portType,
         List<NetworkLink> links,
+        List<SharedLink> shared,
         IpAddress control) {
     public NetworkSettings {
         links = List.copyOf(links);
+        shared = List.copyOf(shared);
     }
 
-    /** Returns the physical interfaces. */
+    /** Creates settings without shared links. */
+    public NetworkSettings(
+            String bridge,
+            Path rundir,
+            DatapathType datapathType,
+            PortType portType,
+            List<NetworkLink> links,
+            IpAddress control) {
+        this(bridge, rundir, datapathType, portType, links, List.of(), control);
+    }
+
+    /** Returns true if setup creates the network; false if it is managed externally. */
+    public boolean isManaged() {
+        return !links.isEmpty() || !shared.isEmpty();
+    }
+
+    /** Returns the dedicated physical interfaces. */
     List<String> physical() {
         return links.stream().map(NetworkLink::physical).toList();
     }

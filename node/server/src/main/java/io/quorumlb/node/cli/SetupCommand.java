@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "setup",
         description = {
-            "Create the bridge, ports, addresses and ingress guard of the 'links' section.",
+            "Create the bridge, ports, addresses, ingress guard and tc filters of the 'links' section.",
             "Run it as root, once and after every boot; the quorumlb-network unit does so. It is idempotent, and does"
                     + " nothing without a 'links' section."
         },
@@ -47,7 +47,7 @@ final class SetupCommand implements NodeCommand {
         if (undo) {
             requireStopped(configuration);
             out.println(setup.undo() == 0 ? "There was nothing to undo." : "Reverted the network setup.");
-        } else if (configuration.links().isEmpty()) {
+        } else if (!configuration.network().isManaged()) {
             out.printf(
                     "%s has no 'links' section: the network of node %s is managed externally.%n",
                     file, configuration.self());

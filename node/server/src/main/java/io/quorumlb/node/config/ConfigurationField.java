@@ -72,27 +72,34 @@ record ConfigurationField<T>(String path, ValueType<T> type, Presence presence, 
             ValueType.ZONES,
             "40000-59999",
             "conntrack zones that this node may use; by default any, chosen by pool ID");
+    static final ConfigurationField<String> UPLINK_LINK = optional(
+            "uplink.link", ValueType.NAME, "lan", "shared link that leads to clients and is a segment too");
     static final ConfigurationField<Ipv4Address> NEXT_HOP = optional(
             "uplink.nextHop",
             ValueType.IPV4,
             "192.0.2.1",
-            "IPv4 router towards clients; set nextHop, nextHop6 or both");
+            "IPv4 router towards clients; set nextHop, nextHop6 or both (optional with link)");
     static final ConfigurationField<Ipv6Address> NEXT_HOP_6 =
             optional("uplink.nextHop6", ValueType.IPV6, "\"fe80::1\"", "IPv6 router towards clients");
     static final ConfigurationField<String> UPLINK_PORT = optional(
             "uplink.port",
             ValueType.INTERFACE,
             "x-uplink",
-            "bridge port towards clients; required without links.uplink");
+            "bridge port towards clients; required without links.uplink or link");
     static final ConfigurationField<String> UPLINK_INTERFACE = optional(
             "uplink.interface",
             ValueType.INTERFACE,
             "uplink",
-            "internal port with the node's uplink address; required without links.uplink");
-    static final ConfigurationField<String> LINKS_PHYSICAL = required(
-            "links.*.physical", ValueType.INTERFACE, "eno2", "physical interface; setup attaches it to the bridge");
-    static final ConfigurationField<SortedSet<InterfacePrefix>> LINKS_ADDRESSES = required(
-            "links.*.addresses", ValueType.ADDRESSES, "192.0.2.11/24", "the node's local addresses on this network");
+            "internal port with the node's uplink address; required without links.uplink or link");
+    static final ConfigurationField<String> LINKS_SHARED = optional(
+            "links.*.shared",
+            ValueType.INTERFACE,
+            "eth0",
+            "interface that the host keeps using, with its addresses; in place of the link's other fields");
+    static final ConfigurationField<String> LINKS_PHYSICAL = optional(
+            "links.*.physical", ValueType.INTERFACE, "eno2", "dedicated interface, which setup attaches to the bridge; required without shared");
+    static final ConfigurationField<SortedSet<InterfacePrefix>> LINKS_ADDRESSES = optional(
+            "links.*.addresses", ValueType.ADDRESSES, "192.0.2.11/24", "the node's local addresses on this network; required without shared");
     static final ConfigurationField<String> LINKS_INTERFACE = optional(
             "links.*.interface",
             ValueType.INTERFACE,

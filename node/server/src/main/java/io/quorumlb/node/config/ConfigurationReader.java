@@ -1,5 +1,6 @@
 package io.quorumlb.node.config;
 
+import static io.quorumlb.node.config.ConfigurationField.UPLINK_LINK;
 import static io.quorumlb.node.config.ConfigurationField.ACCESS_CERTIFICATE;
 import static io.quorumlb.node.config.ConfigurationField.ACCESS_CLIENT_CA;
 import static io.quorumlb.node.config.ConfigurationField.ACCESS_KEY;
@@ -82,7 +83,7 @@ final class ConfigurationReader {
         requireDistinct(announce, List.of(VIPS, VIPS_6, LEASE), "file");
         checkPortType(dataplane);
         checkElection(election);
-        SortedMap<IpFamily, IpAddress> nextHops = nextHops(uplink);
+        SortedMap<IpFamily, IpAddress> nextHops = nextHops(uplink, root.has("announce"));
         SortedMap<IpFamily, Path> routeFiles = routeFiles(announce, nextHops);
         var links = new LinksReader(root);
         Optional<Attachment> uplinkAttachment = links.uplink(nextHops);
@@ -109,7 +110,10 @@ final class ConfigurationReader {
                 new NodeConfiguration.Uplink(uplinkAttachment.orElseThrow(), nextHops),
                 segments,
                 links.links(),
-                new NodeConfiguration.Announce(announce.get(BIRD_SOCKET), routeFiles, announce.get(LEASE)),
+                links.sharedLinks(),
+                root.has("announce")
+                        ? Optional.of(new NodeConfiguration.Announce(announce.get(BIRD_SOCKET), routeFiles, announce.get(LEASE)))
+                        : Optional.empty(),
                 new NodeConfiguration.Election(election.get(ELECTION_MIN), election.get(ELECTION_MAX)),
                 access(root),
                 root.has("peers") ? Optional.of(peers(root.section("peers"))) : Optional.empty(),
@@ -171,9 +175,15 @@ final class ConfigurationReader {
         }
     }
 
-    private static SortedMap<IpFamily, IpAddress> nextHops(YamlSection uplink) {
-        if (!uplink.has(NEXT_HOP_6)) {
-            uplink.require(NEXT_HOP);
+    private static SortedMap<IpFamily, IpAddress> nextHops(YamlSection uplink, boolean bgp) {
+        if (!uplink.has(NEXT_HOP) && !uplink.has(NEXT_HOP_6)) {
+            if (!uplink.has(UPLINK_LINK)) {
+                uplink.require(NEXT_HOP);
+            } else if (bgp) {
+                uplink.problem(
+                        NEXT_HOP.name(),
+                        "is missing; BGP VIPs need a router for their replies: set it, or remove the announce section");
+            }
         }
         var nextHops = new TreeMap<IpFamily, IpAddress>();
         uplink.find(NEXT_HOP).ifPresent(router -> nextHops.put(IpFamily.IPV4, router));

@@ -37,6 +37,7 @@ public record ConfigurationTemplate(
     /** Fields that {@code links} implies, and the alternative to the {@code access} section. */
     private static final Set<ConfigurationField<?>> OMITTED = Set.of(
             ConfigurationField.ACCESS_OPEN,
+            ConfigurationField.UPLINK_LINK,
             ConfigurationField.UPLINK_PORT,
             ConfigurationField.UPLINK_INTERFACE,
             ConfigurationField.SEGMENTS_PORT,

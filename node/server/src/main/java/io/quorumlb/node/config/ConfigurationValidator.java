@@ -10,7 +10,7 @@ import tools.jackson.databind.JsonNode;
 /** Checks the structure and the single values of a parsed node.yaml against the {@link ConfigurationField} table. */
 final class ConfigurationValidator {
     /** The sections that every file must have. */
-    static final List<String> REQUIRED_SECTIONS = List.of("cluster", "ovs", "uplink", "announce");
+    static final List<String> REQUIRED_SECTIONS = List.of("cluster", "ovs", "uplink");
 
     private static final String ANY_NAME = "*";
     private static final String LIST = "[]";

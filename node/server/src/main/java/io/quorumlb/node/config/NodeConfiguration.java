@@ -1,5 +1,6 @@
 package io.quorumlb.node.config;
 
+import io.quorumlb.node.setup.SharedLink;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.raft.ClusterBootstrap;
@@ -44,9 +45,9 @@ import java.util.TreeSet;
  * @param dataplane the expected datapath and port types
  * @param uplink the network towards clients
  * @param segments the attachment to each segment, by segment name
- * @param links the networks that {@code lbnode setup} creates and the node reconciles; empty if they are managed
- *     externally
- * @param announce the routing daemon
+ * @param links the networks on dedicated interfaces that {@code lbnode setup} creates and the node reconciles
+ * @param sharedLinks the networks on interfaces that the host keeps
+ * @param announce the routing daemon; empty if the node runs without one
  * @param election the election timeout
  * @param access client authentication and TLS
  * @param peers TLS between nodes; empty for plain text
@@ -65,7 +66,8 @@ public record NodeConfiguration(
         Uplink uplink,
         SortedMap<String, Attachment> segments,
         List<NetworkLink> links,
-        Announce announce,
+        List<SharedLink> sharedLinks,
+        Optional<Announce> announce,
         Election election,
         AccessSettings access,
         Optional<PeerSettings> peers,
@@ -79,6 +81,7 @@ public record NodeConfiguration(
         nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
         segments = Collections.unmodifiableSortedMap(new TreeMap<>(segments));
         links = List.copyOf(links);
+        sharedLinks = List.copyOf(sharedLinks);
         hostNames = Collections.unmodifiableSortedSet(new TreeSet<>(hostNames));
         vipPrefixes = List.copyOf(vipPrefixes);
     }
@@ -107,7 +110,7 @@ public record NodeConfiguration(
      * The network towards clients.
      *
      * @param attachment the bridge ports in that network
-     * @param nextHops the router for replies, per address family; at least one
+     * @param nextHops the router for replies, per address family; may be empty if the uplink is a segment too
      */
     public record Uplink(Attachment attachment, SortedMap<IpFamily, IpAddress> nextHops) {
         public Uplink {
@@ -131,7 +134,7 @@ public record NodeConfiguration(
     /** The election timeout, drawn at random between min and max each time. */
     public record Election(Duration min, Duration max) {}
 
-    /** Returns the bridge's physical ports. */
+    /** Returns the bridge's ports towards the networks: physical interfaces, and the veth ends of shared links. */
     public SortedSet<String> networkPorts() {
         SortedSet<String> ports = new TreeSet<>();
         ports.add(uplink.attachment().port());
@@ -139,9 +142,14 @@ public record NodeConfiguration(
         return ports;
     }
 
-    /** Returns the physical ports whose frames also reach the host's network stack: none with the kernel datapath. */
+    /**
+     * Returns the physical ports whose frames also reach the host's network stack: none with the kernel datapath. The
+     * stack ignores the frames on the veth end of a shared link, because they are for another MAC address.
+     */
     public SortedSet<String> portsVisibleToHost() {
-        return dataplane.datapathType() == DatapathType.NETDEV ? networkPorts() : new TreeSet<>();
+        SortedSet<String> ports = dataplane.datapathType() == DatapathType.NETDEV ? networkPorts() : new TreeSet<>();
+        sharedLinks.forEach(link -> ports.remove(link.switchEnd()));
+        return ports;
     }
 
     /** Returns this node's address in the control network. */
@@ -152,7 +160,7 @@ public record NodeConfiguration(
     /** Returns the desired host network. */
     public NetworkSettings network() {
         return new NetworkSettings(
-                ovs.bridge(), ovs.rundir(), dataplane.datapathType(), dataplane.portType(), links, address());
+                ovs.bridge(), ovs.rundir(), dataplane.datapathType(), dataplane.portType(), links, sharedLinks, address());
     }
 
     /**
@@ -170,6 +178,7 @@ public record NodeConfiguration(
                         uplink.nextHops(),
                         segments)
                 .withMembership(ClusterMembership.configured(nodes))
+                .withBgp(announce.isPresent())
                 .withVipRules(new VipRules(vipPrefixes))
                 .withDatapath(dataplane.datapathType())
                 .withConntrackZones(dataplane.conntrackZones());
@@ -193,6 +202,7 @@ public record NodeConfiguration(
                 uplink,
                 segments,
                 links,
+                sharedLinks,
                 announce,
                 election,
                 access,

@@ -21,20 +21,20 @@ public final class PathCheck {
                 .peers()
                 .ifPresent(peers -> files.problems.addAll(CredentialCheck.problems(peers, configuration.self(), now)));
         files.requireWritable("data", Optional.of(configuration.data()));
-        configuration
-                .announce()
-                .vips()
-                .forEach((family, file) -> files.requireWritable(
+        configuration.announce().ifPresent(files::checkAnnounce);
+        files.requireWritable("socket", configuration.socket().map(Path::getParent));
+        return List.copyOf(files.problems);
+    }
+
+    private void checkAnnounce(NodeConfiguration.Announce announce) {
+        announce.vips()
+                .forEach((family, file) -> requireWritable(
                         switch (family) {
                             case IPV4 -> "announce.vips";
                             case IPV6 -> "announce.vips6";
                         },
                         Optional.ofNullable(file.getParent())));
-        files.requireWritable(
-                "announce.lease",
-                Optional.ofNullable(configuration.announce().lease().getParent()));
-        files.requireWritable("socket", configuration.socket().map(Path::getParent));
-        return List.copyOf(files.problems);
+        requireWritable("announce.lease", Optional.ofNullable(announce.lease().getParent()));
     }
 
     /** Checks the nearest existing ancestor, because the node creates missing directories. */

@@ -1,5 +1,6 @@
 package io.quorumlb.node.doctor;
 
+import io.quorumlb.node.setup.SharedLink;
 import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.state.CertificateReport;
@@ -44,8 +45,8 @@ public final class Doctor implements AutoCloseable {
      * @param ports the switch ports whose traffic the host's network stack must not receive
      * @param packetPorts those ports that the switch reads through packet sockets
      * @param data the data directory
-     * @param birdSocket BIRD's control socket
-     * @param lease the route lease file that the watchdog monitors
+     * @param sharedLinks the links whose interface the host keeps
+     * @param bird BIRD's files; empty if the node runs without BIRD and without the watchdog
      * @param sysctl the sysctl root, {@code /proc/sys}
      * @param conntrackSysctls the sysctls that the datapath depends on; none for the userspace datapath
      * @param missingUpcallHandler returns true if the kernel datapath has no upcall handler for new packets
@@ -63,8 +64,8 @@ public final class Doctor implements AutoCloseable {
             SortedSet<String> ports,
             SortedSet<String> packetPorts,
             Path data,
-            Path birdSocket,
-            Path lease,
+            List<SharedLink> sharedLinks,
+            Optional<Bird> bird,
             Path sysctl,
             List<ConntrackSysctl> conntrackSysctls,
             Callable<Boolean> missingUpcallHandler,
@@ -76,11 +77,20 @@ public final class Doctor implements AutoCloseable {
             String programVersion) {
         public Sources {
             interfaces = Collections.unmodifiableSortedSet(new TreeSet<>(interfaces));
+            sharedLinks = List.copyOf(sharedLinks);
             conntrackSysctls = List.copyOf(conntrackSysctls);
             ports = Collections.unmodifiableSortedSet(new TreeSet<>(ports));
             packetPorts = Collections.unmodifiableSortedSet(new TreeSet<>(packetPorts));
         }
     }
+
+    /**
+     * The files through which the controller uses BIRD.
+     *
+     * @param socket BIRD's control socket
+     * @param lease the route lease file that the watchdog monitors
+     */
+    public record Bird(Path socket, Path lease) {}
 
     private Doctor(Supplier<NodeState> state, Sources sources, InstantSource wall, LongSupplier nanoTime) {
         this.state = state;

@@ -40,7 +40,10 @@ final class HostEnvironmentReader {
         SortedMap<String, HostReading<SortedMap<Offload, Offload.State>>> receiveOffloads = new TreeMap<>();
         sources.packetPorts().forEach(name -> receiveOffloads.put(name, attempt(() -> Offload.activeOnReceive(name))));
         SortedMap<String, HostReading<String>> forwarding = new TreeMap<>();
-        FORWARDING.forEach(name -> forwarding(name).ifPresent(setting -> forwarding.put(name, setting)));
+        // On a shared link the tc filters take the switch's packets before the host could route them.
+        if (!sources.interfaces().isEmpty()) {
+            FORWARDING.forEach(name -> forwarding(name).ifPresent(setting -> forwarding.put(name, setting)));
+        }
         SortedMap<ConntrackSysctl, HostReading<Long>> conntrack = new TreeMap<>();
         sources.conntrackSysctls().forEach(sysctl -> conntrack.put(sysctl, value(sysctl)));
         return new HostEnvironment(
@@ -51,8 +54,8 @@ final class HostEnvironmentReader {
                 forwarding,
                 conntrack,
                 space(sources.data()),
-                BirdHealthCheck.error(sources.birdSocket(), BIRD_LIMIT),
-                watchdog(sources.lease(), now),
+                sources.bird().flatMap(bird -> BirdHealthCheck.error(bird.socket(), BIRD_LIMIT)),
+                sources.bird().flatMap(bird -> watchdog(bird.lease(), now)),
                 attempt(sources.missingUpcallHandler()),
                 attempt(sources.differences()),
                 attempt(sources.zoneConflicts()),

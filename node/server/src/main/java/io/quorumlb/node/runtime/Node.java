@@ -1,5 +1,7 @@
 package io.quorumlb.node.runtime;
 
+import io.quorumlb.node.announce.NoAnnouncer;
+import io.quorumlb.node.announce.Announcer;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.quorumlb.consensus.log.LogEvent;
@@ -204,7 +206,7 @@ public final class Node {
             Doctor doctor)
             throws IOException, InterruptedException {
 
-        List<String> interfaces = Stream.concat(Stream.of(settings.uplink()), settings.segments().values().stream())
+        List<String> interfaces = settings.attachments().stream()
                 .map(Attachment::interfaceName)
                 .toList();
         peers.rejectReplacedHosts(() -> {
@@ -289,8 +291,8 @@ public final class Node {
     }
 
     private Doctor.Sources doctorInputs(ClientAccess access, PeerAccess peers) {
-        List<Attachment> attachments = Stream.concat(
-                        Stream.of(settings.uplink()), settings.segments().values().stream())
+        List<Attachment> attachments = settings.attachments().stream()
+                .filter(attachment -> !attachment.shared())
                 .toList();
         // An operator is waiting for the response, so a slower switch counts as unreachable.
         var bridge = new OvsBridge(
@@ -304,8 +306,8 @@ public final class Node {
                 configuration.portsVisibleToHost(),
                 configuration.dataplane().usesPacketSockets() ? configuration.networkPorts() : new TreeSet<>(),
                 configuration.data(),
-                configuration.announce().birdSocket(),
-                configuration.announce().lease(),
+                configuration.sharedLinks(),
+                configuration.announce().map(bird -> new Doctor.Bird(bird.birdSocket(), bird.lease())),
                 ConntrackSysctl.ROOT,
                 configuration.dataplane().datapathType() == DatapathType.SYSTEM
                         ? List.of(ConntrackSysctl.values())
@@ -335,8 +337,8 @@ public final class Node {
             NodeMeters meters,
             KernelNetwork kernel,
             NeighbourResolver neighbours) {
-        var exports = new BirdExports(
-                configuration.announce().birdSocket(), configuration.announce().vips());
+        Optional<BirdExports> exports =
+                configuration.announce().map(bird -> new BirdExports(bird.birdSocket(), bird.vips()));
         return new EffectPerformer.Ports(
                 meters.instrument(new Prober()::probe),
                 new DatapathProbe(Node::hasNeighbour)::probe,
@@ -345,16 +347,16 @@ public final class Node {
                 datapath,
                 () -> {
                     // BIRD first: it may be slow, and the kernel's neighbour entries must be fresh.
-                    var routes = exports.read();
-                    return kernel.get().map(view -> view.withRoutes(routes));
+                    var routes = exports.map(BirdExports::read);
+                    return kernel.get().map(view -> routes.map(view::withRoutes).orElse(view));
                 },
                 neighbours::sendRequests,
                 kernel::updateNeighbour,
                 kernel::join,
-                new BirdAnnouncer(
-                        configuration.announce().birdSocket(),
-                        configuration.announce().vips(),
-                        configuration.announce().lease()),
+                configuration
+                        .announce()
+                        .<Announcer>map(bird -> new BirdAnnouncer(bird.birdSocket(), bird.vips(), bird.lease()))
+                        .orElseGet(NoAnnouncer::new),
                 _ -> connect(links, peers));
     }
 

@@ -110,7 +110,7 @@ class InitCommandTest {
         assertEquals(written.dataplane(), all.dataplane());
         assertEquals(written.election(), all.election());
         assertEquals(written.socket(), all.socket());
-        assertEquals(2, all.announce().vips().size());
+        assertEquals(2, all.announce().orElseThrow().vips().size());
         assertFalse(all.hostNames().isEmpty() || all.vipPrefixes().isEmpty());
     }
 

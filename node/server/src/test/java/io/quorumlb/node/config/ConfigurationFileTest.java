@@ -112,8 +112,8 @@ public class ConfigurationFileTest {
                 Map.of(
                         IpFamily.IPV4, Path.of("/run/quorumlb/vips.conf"),
                         IpFamily.IPV6, Path.of("/run/quorumlb/vips6.conf")),
-                configuration.announce().vips());
-        assertEquals(Path.of("/run/quorumlb/lease"), configuration.announce().lease());
+                configuration.announce().orElseThrow().vips());
+        assertEquals(Path.of("/run/quorumlb/lease"), configuration.announce().orElseThrow().lease());
         assertEquals(
                 new NodeConfiguration.Election(Duration.ofMillis(300), Duration.ofSeconds(1)),
                 configuration.election());
@@ -226,7 +226,7 @@ public class ConfigurationFileTest {
         assertEquals(
                 List.of(IpFamily.IPV6),
                 List.copyOf(ConfigurationFile.parse("node.yaml", six)
-                        .announce()
+                        .announce().orElseThrow()
                         .vips()
                         .keySet()));
     }
@@ -287,8 +287,7 @@ public class ConfigurationFileTest {
                   data: is missing; give it a value
                   ovs: is missing; add the section with its fields
                   uplink: is missing; add the section with its fields
-                  segments: is empty; at least one entry is required
-                  announce: is missing; add the section with its fields""".strip(), refused.getMessage());
+                  segments: is empty; at least one entry is required""".strip(), refused.getMessage());
     }
 
     @Test

@@ -36,6 +36,9 @@ class ConfigurationReferenceTest {
             - `[]` is a list entry. `*` is a name of your choice: %s.
             - The link `uplink` leads to clients. Every other link, and every entry of `segments`, is named after a segment.
               A node needs at least one segment. Without `links`, you create the bridge and its ports yourself.
+            - A link is either `shared` with the host, or has a dedicated `physical` interface and `addresses`.
+              `uplink.link` makes a shared link both uplink and segment.
+            - Without `announce`, the node needs neither BIRD nor the watchdog, and serves only VIPs inside a segment's prefix.
             - Without `access`, the API listens on loopback only, without TLS or authentication.
             - Without `peers`, traffic between nodes is plain text.
             - The ports must differ from each other and be the same on all nodes.

@@ -1,5 +1,8 @@
 package io.quorumlb.node.config;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import io.quorumlb.node.setup.SharedLink;
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -34,6 +37,15 @@ class LinksReaderTest {
             announce: {birdSocket: /run/bird/bird.ctl, vips: /run/quorumlb/vips.conf, lease: /run/quorumlb/lease}
             """;
 
+    private static final String FLAT = """
+            node: n1
+            cluster: {id: site, nodes: [{id: n1, address: 192.0.2.11}]}
+            data: /var/lib/quorumlb
+            ovs: {bridge: br-lb, rundir: /run/openvswitch}
+            uplink: {link: lan}
+            links: {lan: {shared: eth0}}
+            """;
+
     private static NodeConfiguration parse(String text) throws ConfigurationException {
         return ConfigurationFile.parse("node.yaml", text);
     }
@@ -50,6 +62,59 @@ class LinksReaderTest {
         assertEquals(
                 MacAddress.parse("02:51:55:01:02:01"),
                 configuration.links().getLast().mac());
+    }
+
+    @Test
+    void sharedLinkIsUplinkAndSegmentWithoutRouterOrBird() throws Exception {
+        NodeConfiguration configuration = parse(FLAT);
+        var attachment = new Attachment("qlbs-lan", "eth0", true);
+        assertEquals(attachment, configuration.uplink().attachment());
+        assertEquals(Map.of("lan", attachment), configuration.segments());
+        assertEquals(List.of(attachment), configuration.settings(1).attachments());
+        assertFalse(configuration.settings(1).bgp());
+        assertTrue(configuration.network().isManaged());
+        assertEquals(Set.of(), configuration.portsVisibleToHost());
+    }
+
+    @Test
+    void sharedUplinkCombinesWithDedicatedSegmentAndBgp() throws Exception {
+        NodeConfiguration configuration = parse(GOOD.replaceFirst("physical: eno2\\s+addresses: .*", "shared: bond0.7"));
+        assertEquals(
+                new Attachment("qlbs-uplink", "bond0.7", true),
+                configuration.uplink().attachment());
+        assertEquals(Set.of("eno3"), configuration.portsVisibleToHost());
+        assertTrue(configuration.settings(1).bgp());
+    }
+
+    @Test
+    void longLinkNamesGiveDistinctValidVethNames() throws Exception {
+        List<SharedLink> links = parse(FLAT.replace(
+                        "eth0}", "eth0}, application-servers-a: {shared: eth1}, application-servers-b: {shared: eth2}"))
+                .sharedLinks();
+        assertEquals(3, links.stream().map(SharedLink::switchEnd).distinct().count());
+        links.forEach(link -> assertEquals(link.hostEnd(), ValueParsers.link(link.hostEnd())));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "shared: eth0 | shared: eth0, addresses: 192.0.2.11/24 | links.lan.addresses: cannot be combined with shared",
+                "shared: eth0 | physical: eth0, addresses: 192.0.2.11/24 | uplink.link: 'lan' is a dedicated link",
+                "shared: eth0 | mac: 02:00:00:00:00:01 | links.lan.physical: is missing",
+                "link: lan | link: wan | uplink.link: 'wan' is not in links [lan]",
+                "link: lan | link: lan, port: eth1 | uplink.port: cannot be combined with link",
+                "link: lan | nextHop: 192.0.2.1 | uplink.link: is missing; set it to 'lan'",
+                "eth0} | eth0}, dmz: {shared: eth0} | links.lan.shared: 'eth0' is already used by links.dmz.shared",
+                "eth0} | eth0}, uplink: {shared: eth1} | uplink.link: cannot be combined with links.uplink",
+                "data: | segments: {lan: {port: eth1}}\\ndata: | segments.lan.port: is implied by links.lan.shared",
+                "data: | announce: {birdSocket: /run/b, lease: /run/l}\\ndata: | uplink.nextHop: is missing; BGP VIPs need"
+            })
+    void eachSharedLinkErrorIsReported(String good, String bad, String expected) {
+        String text = FLAT.replace(good, bad.replace("\\n", "\n"));
+        String message = String.valueOf(
+                assertThrows(ConfigurationException.class, () -> parse(text)).getMessage());
+        assertTrue(message.contains(expected), message);
     }
 
     @Test

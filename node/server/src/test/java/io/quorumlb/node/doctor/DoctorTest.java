@@ -1,5 +1,6 @@
 package io.quorumlb.node.doctor;
 
+import java.util.Optional;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -46,8 +47,8 @@ class DoctorTest {
                 new TreeSet<>(),
                 new TreeSet<>(),
                 directory,
-                directory.resolve("bird.ctl"),
-                directory.resolve("lease"),
+                List.of(),
+                Optional.of(new Doctor.Bird(directory.resolve("bird.ctl"), directory.resolve("lease"))),
                 directory,
                 List.of(),
                 () -> false,

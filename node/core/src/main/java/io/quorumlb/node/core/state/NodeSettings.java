@@ -1,5 +1,7 @@
 package io.quorumlb.node.core.state;
 
+import java.util.stream.Stream;
+import java.util.List;
 import io.quorumlb.consensus.machine.ClusterNodes;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
@@ -21,8 +23,8 @@ import java.util.TreeMap;
  * @param self this node
  * @param membership the cluster membership
  * @param incarnation higher than at any earlier start of this node
- * @param uplink the attachment towards clients
- * @param nextHops the router on the uplink for each address family; at least one
+ * @param uplink the attachment towards clients; a shared link may be one of the segments too
+ * @param nextHops the router on the uplink for each address family; may be empty if the uplink is a segment too
  * @param segments the attachments by segment name
  * @param featureLevel the highest supported feature level: {@link FeatureLevel#known}, or less to emulate an older
  *     version
@@ -32,6 +34,7 @@ import java.util.TreeMap;
  * @param disk the ID of its data directory; empty if it has none, as in tests
  * @param identity distinguishes a recovered or restored cluster from its predecessor of the same name; empty if there
  *     was none
+ * @param bgp true if the node announces routes through BIRD; without it the node serves only owned VIPs
  */
 @RecordBuilder
 public record NodeSettings(
@@ -47,13 +50,14 @@ public record NodeSettings(
         DatapathType datapath,
         ConntrackZones conntrackZones,
         String disk,
-        String identity)
+        String identity,
+        boolean bgp)
         implements NodeSettingsBuilder.With {
     public NodeSettings {
         nextHops = Collections.unmodifiableSortedMap(new TreeMap<>(nextHops));
         segments = Collections.unmodifiableSortedMap(new TreeMap<>(segments));
-        if (nextHops.isEmpty()) {
-            throw new IllegalArgumentException("node '%s' has no next hop; at least one is required".formatted(self));
+        if (nextHops.isEmpty() && !segments.containsValue(uplink)) {
+            throw new IllegalArgumentException("node '%s' has no next hop; at least one is required unless the uplink is a segment too".formatted(self));
         }
     }
 
@@ -79,7 +83,8 @@ public record NodeSettings(
                 DatapathType.NETDEV,
                 new ConntrackZones.ByPoolId(),
                 "",
-                "");
+                "",
+                true);
         if (!voters.contains(self)) {
             throw new IllegalArgumentException(
                     "node '%s' is not in the cluster's node list %s".formatted(self, voters));
@@ -90,6 +95,13 @@ public record NodeSettings(
     public NodeSettings withCommittedMembership(ClusterNodes committed) {
         ClusterMembership present = membership.withCommitted(committed);
         return present.equals(membership) ? this : withMembership(present);
+    }
+
+    /** Returns the distinct attachments, the uplink first. */
+    public List<Attachment> attachments() {
+        return Stream.concat(Stream.of(uplink), segments.values().stream())
+                .distinct()
+                .toList();
     }
 
     /** Returns the nodes that count towards a majority. */

@@ -3,7 +3,14 @@ package io.quorumlb.node.core.network.state;
 /**
  * The node's connection to one network.
  *
- * @param port the name of the switch port that faces the network
- * @param interfaceName the name of the internal port that has the node's local address on that network
+ * @param port the name of the switch port that faces the network; on a shared link, the switch's end of the veth pair
+ * @param interfaceName the interface that has the node's local address on that network: an internal port of the switch,
+ *     or on a shared link the host's own interface
+ * @param shared true if the host keeps the interface, and the switch receives only what tc filters redirect to it
  */
-public record Attachment(String port, String interfaceName) {}
+public record Attachment(String port, String interfaceName, boolean shared) {
+    /** Creates an attachment whose interface is dedicated to the switch. */
+    public Attachment(String port, String interfaceName) {
+        this(port, interfaceName, false);
+    }
+}

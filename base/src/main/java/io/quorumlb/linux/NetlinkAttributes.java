@@ -1,0 +1,67 @@
+package io.quorumlb.linux;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
+
+import java.lang.foreign.MemorySegment;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** A sequence of netlink attributes. An absent or truncated attribute reads as empty or zero. */
+record NetlinkAttributes(MemorySegment content) {
+    /** Excludes the flags NLA_F_NESTED and NLA_F_NET_BYTEORDER. */
+    private static final int TYPE_MASK = 0x3fff;
+
+    private static final MemorySegment EMPTY = MemorySegment.ofArray(new byte[0]);
+
+    /** Returns the attributes that follow a message's netlink header and a family header of the given size. */
+    static NetlinkAttributes of(MemorySegment message, int familyHeaderBytes) {
+        return new NetlinkAttributes(
+                message.asSlice(Math.min(Netlink.HEADER_BYTES + familyHeaderBytes, message.byteSize())));
+    }
+
+    Optional<MemorySegment> find(int type) {
+        long offset = 0;
+        while (offset + Netlink.ATTRIBUTE_HEADER_BYTES <= content.byteSize()) {
+            int length = Short.toUnsignedInt(content.get(JAVA_SHORT_UNALIGNED, offset));
+            if (length < Netlink.ATTRIBUTE_HEADER_BYTES || offset + length > content.byteSize()) {
+                break;
+            }
+            if ((content.get(JAVA_SHORT_UNALIGNED, offset + 2) & TYPE_MASK) == type) {
+                return Optional.of(content.asSlice(
+                        offset + Netlink.ATTRIBUTE_HEADER_BYTES, length - Netlink.ATTRIBUTE_HEADER_BYTES));
+            }
+            offset += Netlink.aligned(length);
+        }
+        return Optional.empty();
+    }
+
+    NetlinkAttributes nested(int type) {
+        return new NetlinkAttributes(find(type).orElse(EMPTY));
+    }
+
+    byte[] bytes(int type) {
+        return find(type).orElse(EMPTY).toArray(JAVA_BYTE);
+    }
+
+    /** Returns a 32-bit value in host byte order. */
+    int number(int type) {
+        return find(type)
+                .filter(value -> value.byteSize() >= Integer.BYTES)
+                .map(value -> value.get(JAVA_INT_UNALIGNED, 0))
+                .orElse(0);
+    }
+
+    /** Returns an 8-bit value. */
+    int octet(int type) {
+        byte[] value = bytes(type);
+        return value.length == 0 ? 0 : Byte.toUnsignedInt(value[0]);
+    }
+
+    String text(int type) {
+        String value = new String(bytes(type), StandardCharsets.UTF_8);
+        int end = value.indexOf('\0');
+        return end < 0 ? value : value.substring(0, end);
+    }
+}

@@ -1,0 +1,381 @@
+package io.quorumlb.linux;
+
+import io.quorumlb.linux.TrafficControl.Installed;
+import io.quorumlb.linux.U32Filter.Chain;
+import io.quorumlb.net.InterfacePrefix;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Ipv6Address;
+import io.quorumlb.net.MacAddress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * An interface that the host shares with the switch: tc filters redirect the frames for chosen addresses into a veth
+ * pair, and pass the switch's frames back. The interface keeps its addresses, routes and offloads. Only filters that
+ * this class added are ever deleted, and never the qdisc. Thread-safe; every change is idempotent.
+ *
+ * @param name the host's interface
+ * @param hostEnd the veth end to which the filters redirect
+ * @param switchEnd the veth end that is a port of the bridge
+ */
+public record SharedInterface(String name, String hostEnd, String switchEnd) {
+    private static final String CLSACT = "clsact";
+    /** A hash table can outlive its chain with its filters, which the dump shows only once the chain is back. */
+    private static final int PASSES = 2;
+
+    private static final Duration BUSY_PAUSE = Duration.ofMillis(20);
+    private static final int BUSY_ATTEMPTS = 100;
+    private static final ReentrantLock CHANGING = new ReentrantLock();
+
+    /**
+     * The filters as read from the kernel.
+     *
+     * @param addresses the addresses whose frames reach the switch; none while there is a problem
+     * @param exact false if further filters or multicast groups of ours exist, or a group is missing
+     * @param problem the reason why the filters do not connect the interface with the switch; empty if they do
+     */
+    public record Redirects(SortedSet<IpAddress> addresses, boolean exact, String problem) {
+        public Redirects {
+            addresses = Collections.unmodifiableSortedSet(new TreeSet<>(addresses));
+        }
+
+        private static Redirects broken(String problem) {
+            return new Redirects(new TreeSet<>(), false, problem);
+        }
+    }
+
+    /** Returns the reason why the interface cannot be shared, with the remedy; empty if it can. */
+    public Optional<String> obstacle() throws LinuxException {
+        NetworkDevice device = NetworkDevice.read(name);
+        Optional<NetworkDevice> master = device.findMaster();
+        if (device.mac().isEmpty()) {
+            return Optional.of("%s is not an Ethernet interface; use one that supports ARP".formatted(name));
+        }
+        if (device.masterKind().equals("openvswitch")) {
+            return Optional.of("%s is a port of Open vSwitch; share the interface that has the host's address"
+                    .formatted(name));
+        }
+        if (master.isPresent() && !device.masterKind().equals("vrf")) {
+            return Optional.of("%s is a port of %s %s; share %s instead"
+                    .formatted(name, master.get().kind(), master.get().name(), master.get().name()));
+        }
+        if (device.rewritesMac()) {
+            return Optional.of(("%s is a bond in mode balance-tlb or balance-alb, which rewrites MAC addresses;"
+                            + " use mode active-backup or 802.3ad")
+                    .formatted(name));
+        }
+        if (new TrafficControl(device).qdisc().filter(kind -> !kind.equals(CLSACT)).isPresent()) {
+            return Optional.of(("%s has the 'ingress' qdisc, which has no egress hook. Move its filters to a clsact"
+                            + " qdisc: tc qdisc del dev %s ingress; tc qdisc add dev %s clsact")
+                    .formatted(name, name, name));
+        }
+        return Optional.empty();
+    }
+
+    /** Returns true if the veth pair exists. */
+    public boolean hasVeth() throws LinuxException {
+        Optional<NetworkDevice> host = NetworkDevice.find(hostEnd);
+        Optional<NetworkDevice> port = NetworkDevice.find(switchEnd);
+        return host.isPresent()
+                && port.isPresent()
+                && host.get().peer() == port.get().index();
+    }
+
+    /** Describes how the veth pair differs from the desired state; empty if it does not. */
+    public String vethDrift() throws LinuxException {
+        if (!hasVeth()) {
+            return "veth pair %s and %s is missing".formatted(hostEnd, switchEnd);
+        }
+        NetworkDevice device = NetworkDevice.read(name);
+        for (String endName : List.of(hostEnd, switchEnd)) {
+            NetworkDevice end = NetworkDevice.read(endName);
+            if (!end.up()) {
+                return "%s is down".formatted(endName);
+            }
+            if (end.mtu() != device.mtu()) {
+                return "%s has MTU %d, but %s has %d".formatted(endName, end.mtu(), name, device.mtu());
+            }
+            if (endName.equals(hostEnd) && !end.mac().equals(device.mac())) {
+                return "%s does not have the MAC address of %s".formatted(endName, name);
+            }
+            if (end.arp() || !InterfaceAddresses.read(endName).isEmpty()) {
+                return "%s has an address or uses ARP".formatted(endName);
+            }
+        }
+        return "";
+    }
+
+    /**
+     * Creates or repairs the veth pair. The host end has the interface's MAC address: otherwise the kernel would mark
+     * the switch's frames for the host as meant for another one.
+     */
+    public void repairVeth() throws LinuxException {
+        CHANGING.lock();
+        try {
+            NetworkDevice device = NetworkDevice.read(name);
+            MacAddress mac = mac(device);
+            if (!hasVeth()) {
+                deleteVeth();
+                NetworkDevice.createVeth(hostEnd, mac, switchEnd);
+            }
+            for (String endName : List.of(hostEnd, switchEnd)) {
+                NetworkDevice end = NetworkDevice.read(endName);
+                disableIpv6(endName);
+                if (endName.equals(hostEnd) && !end.mac().equals(device.mac())) {
+                    end.setMac(mac);
+                }
+                end.setUpWithoutArp(device.mtu());
+                for (InterfacePrefix address : InterfaceAddresses.read(endName)) {
+                    InterfaceAddresses.remove(endName, address);
+                }
+            }
+        } finally {
+            CHANGING.unlock();
+        }
+    }
+
+    private static void disableIpv6(String end) throws LinuxException {
+        Path setting = Path.of("/proc/sys/net/ipv6/conf", end, "disable_ipv6");
+        try {
+            Files.writeString(setting, "1");
+        } catch (IOException _) {
+            // In a container and in the controller's unit /proc/sys is read-only. Without an address IPv6 is silent too.
+            if (Files.exists(setting)) {
+                LinkSettings.setGeneratesLinkLocal(end, false);
+            }
+        }
+    }
+
+    private void deleteVeth() throws LinuxException {
+        for (String endName : List.of(hostEnd, switchEnd)) {
+            Optional<NetworkDevice> end =
+                    NetworkDevice.find(endName).filter(found -> found.kind().equals("veth"));
+            if (end.isPresent()) {
+                end.get().delete();
+            }
+        }
+    }
+
+    /** Reads the filters back. */
+    public Redirects read() throws LinuxException {
+        CHANGING.lock();
+        try {
+            Optional<NetworkDevice> device = NetworkDevice.find(name);
+            if (device.isEmpty()) {
+                return Redirects.broken("interface %s is missing".formatted(name));
+            }
+            if (!hasVeth()) {
+                return Redirects.broken(vethDrift());
+            }
+            return read(device.get(), NetworkDevice.read(hostEnd));
+        } finally {
+            CHANGING.unlock();
+        }
+    }
+
+    private Redirects read(NetworkDevice device, NetworkDevice end) throws LinuxException {
+        if (!end.up()) {
+            return Redirects.broken("%s is down".formatted(hostEnd));
+        }
+        var rules = new RedirectRules(mac(device), device.index(), end);
+        List<U32Filter> found = filters(own(device));
+        Set<U32Filter> present = new HashSet<>(found);
+        if (!present.containsAll(rules.base())
+                || !filters(new TrafficControl(end).filters().own()).equals(rules.fromSwitch())) {
+            return Redirects.broken(obstacle()
+                    .orElse("the tc filters between %s and %s are missing or altered".formatted(name, hostEnd)));
+        }
+        SortedSet<IpAddress> addresses = addresses(found);
+        addresses.removeIf(address -> !present.containsAll(rules.of(address)));
+        boolean exact = found.size() == desired(rules, addresses).size()
+                && MulticastGroups.hasExactlyOwn(name, groups(addresses));
+        return new Redirects(addresses, exact, "");
+    }
+
+    /**
+     * Redirects exactly these addresses, and joins the solicited-node groups of the IPv6 ones. An address that any
+     * interface of the host has is left out, because its filter would cut the host off.
+     */
+    public void redirect(Collection<IpAddress> addresses) throws LinuxException {
+        CHANGING.lock();
+        try {
+            SortedSet<IpAddress> safe = new TreeSet<>(addresses);
+            safe.removeAll(InterfaceAddresses.readAll());
+            NetworkDevice device = NetworkDevice.read(name);
+            NetworkDevice end = NetworkDevice.read(hostEnd);
+            var rules = new RedirectRules(mac(device), device.index(), end);
+            var onEnd = new TrafficControl(end);
+            ensureQdisc(onEnd);
+            var _ = converge(onEnd, onEnd.filters().own(), new LinkedHashSet<>(rules.fromSwitch()));
+            var control = new TrafficControl(device);
+            ensureQdisc(control);
+            for (int pass = 0; pass < PASSES; pass++) {
+                if (!converge(control, own(device), desired(rules, safe))) {
+                    break;
+                }
+            }
+            MulticastGroups.setOwn(name, groups(safe));
+        } finally {
+            CHANGING.unlock();
+        }
+    }
+
+    /** Repairs the filters for the addresses that have any. */
+    public void repairFilters() throws LinuxException {
+        CHANGING.lock();
+        try {
+            redirect(addresses(filters(own(NetworkDevice.read(name)))));
+        } finally {
+            CHANGING.unlock();
+        }
+    }
+
+    private static void ensureQdisc(TrafficControl control) throws LinuxException {
+        Optional<String> kind = control.qdisc();
+        if (kind.isEmpty()) {
+            control.addClsact();
+        } else if (!kind.get().equals(CLSACT)) {
+            throw new LinuxException(
+                    "adding the clsact qdisc beside the '%s' qdisc of %s"
+                            .formatted(kind.get(), control.device().name()),
+                    Errno.EEXIST);
+        }
+    }
+
+    /** Applies the difference, deletions first. Returns true if it added a jump to a hash table. */
+    private static boolean converge(TrafficControl control, List<Installed> installed, Set<U32Filter> desired)
+            throws LinuxException {
+        Set<U32Filter> missing = new LinkedHashSet<>(desired);
+        for (Installed found : installed) {
+            if (!missing.remove(found.filter())) {
+                control.delete(found.filter().chain(), found.handle());
+            }
+        }
+        boolean jumps = false;
+        for (U32Filter filter : missing) {
+            if (filter.jump().isPresent()) {
+                control.addTable(filter.chain(), filter.jump().get().table());
+                jumps = true;
+            }
+            control.add(filter);
+        }
+        return jumps;
+    }
+
+    /** Deletes the veth pair, our filters and our multicast groups. The qdisc stays: other programs may use it. */
+    public void remove() throws LinuxException {
+        CHANGING.lock();
+        try {
+            removeFilters();
+            deleteVeth();
+        } finally {
+            CHANGING.unlock();
+        }
+    }
+
+    /** Deletes our filters and multicast groups from the interface, if it exists. */
+    public void removeFilters() throws LinuxException {
+        CHANGING.lock();
+        try {
+            Optional<NetworkDevice> device = NetworkDevice.find(name);
+            if (device.isPresent()) {
+                removeFilters(new TrafficControl(device.get()));
+                MulticastGroups.setOwn(name, new TreeSet<>());
+            }
+        } finally {
+            CHANGING.unlock();
+        }
+    }
+
+    private static void removeFilters(TrafficControl control) throws LinuxException {
+        List<Installed> own = own(control.device());
+        var _ = converge(control, own, Set.of());
+        Set<Chain> used = new LinkedHashSet<>();
+        own.forEach(found -> used.add(found.filter().chain()));
+        for (RedirectRules.Table table : RedirectRules.Table.values()) {
+            if (used.contains(table.chain)) {
+                deleteTable(control, table);
+            }
+        }
+        control.filters().foreign().forEach(used::remove);
+        for (Chain chain : used) {
+            control.delete(chain, 0);
+        }
+    }
+
+    /** The kernel releases a deleted jump's reference to its table after an RCU grace period. */
+    private static void deleteTable(TrafficControl control, RedirectRules.Table table) throws LinuxException {
+        for (int attempt = 0; attempt < BUSY_ATTEMPTS; attempt++) {
+            try {
+                control.delete(table.chain, table.id << U32Filter.TABLE_SHIFT);
+                return;
+            } catch (LinuxException e) {
+                if (e.errno() != Errno.EBUSY) {
+                    throw e;
+                }
+                LockSupport.parkNanos(BUSY_PAUSE.toNanos());
+            }
+        }
+        // The table is empty and unreachable, and a later setup reuses it.
+    }
+
+    /** Returns true if the interface exists and has a filter of ours. */
+    public boolean hasFilters() throws LinuxException {
+        Optional<NetworkDevice> device = NetworkDevice.find(name);
+        return device.isPresent() && !own(device.get()).isEmpty();
+    }
+
+    /** The kernel lists a u32 filter under both hooks if another program uses its preference in the other one. */
+    private static List<Installed> own(NetworkDevice device) throws LinuxException {
+        return new TrafficControl(device)
+                .filters().own().stream()
+                        .filter(found ->
+                                RedirectRules.CHAINS.contains(found.filter().chain()))
+                        .toList();
+    }
+
+    private static List<U32Filter> filters(List<Installed> installed) {
+        return installed.stream().map(Installed::filter).toList();
+    }
+
+    private static SortedSet<IpAddress> addresses(List<U32Filter> filters) {
+        SortedSet<IpAddress> addresses = new TreeSet<>();
+        filters.forEach(filter -> RedirectRules.address(filter).ifPresent(addresses::add));
+        return addresses;
+    }
+
+    private static Set<U32Filter> desired(RedirectRules rules, SortedSet<IpAddress> addresses) {
+        Set<U32Filter> desired = new LinkedHashSet<>(rules.base());
+        addresses.forEach(address -> desired.addAll(rules.of(address)));
+        return desired;
+    }
+
+    /** Returns the solicited-node groups of the IPv6 addresses (RFC 4291, 2.7.1). */
+    private static SortedSet<Ipv6Address> groups(SortedSet<IpAddress> addresses) {
+        SortedSet<Ipv6Address> groups = new TreeSet<>();
+        for (IpAddress address : addresses) {
+            if (address instanceof Ipv6Address(long _, long low)) {
+                groups.add(new Ipv6Address(0xff02L << 48, 0x1_ff00_0000L | (low & 0xff_ffff)));
+            }
+        }
+        return groups;
+    }
+
+    private static MacAddress mac(NetworkDevice device) throws LinuxException {
+        return device.mac()
+                .orElseThrow(() -> new LinuxException("reading the MAC address of " + device.name(), Errno.EOPNOTSUPP));
+    }
+}
