@@ -1,5 +1,7 @@
 package io.quorumlb.node.setup;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.ovs.flow.DatapathType;
@@ -17,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reconciles the host network with the result of setup while the node runs. Each restart of the switch resets part of
- * it, and a reload of the host firewall removes the ingress guard. If setup never ran, no interface is touched. On the
+ * it, and a reload of the host firewall removes the ingress guard. A network manager can re-create a shared
+ * interface or change its MAC address or MTU, which its veth pair must follow. If setup never ran, no interface is touched. On the
  * kernel datapath the conntrack sysctls are reconciled too, with or without setup.
  */
 public final class NetworkReconciler implements AutoCloseable {
@@ -35,6 +38,8 @@ public final class NetworkReconciler implements AutoCloseable {
     private final Thread thread = Thread.ofVirtual().name("network-care").unstarted(this::run);
     /** The last logged error for each item that could not be repaired. */
     private final SortedMap<String, String> lastErrors = new TreeMap<>();
+    /** The shared links for which setup is known to have run. */
+    private final Set<SharedLink> sharedSetUp = new HashSet<>();
     /** The PID of the switch whose version is known to be in its database. */
     private String recordedPid = "";
 
@@ -47,7 +52,7 @@ public final class NetworkReconciler implements AutoCloseable {
     /** Starts reconciling every two seconds. */
     public static NetworkReconciler start(NetworkSettings settings) {
         var reconciler = new NetworkReconciler(settings);
-        if (!settings.links().isEmpty() || settings.datapathType() == DatapathType.SYSTEM) {
+        if (settings.isManaged() || settings.datapathType() == DatapathType.SYSTEM) {
             reconciler.thread.start();
         }
         return reconciler;
@@ -81,10 +86,35 @@ public final class NetworkReconciler implements AutoCloseable {
                 ensure(link.interfaceName(), port::drift, port::repair);
             }
         }
-        if (setUp) {
+        for (SharedLink link : settings.shared()) {
+            ensure(link.interfaceName(), () -> drift(link), () -> repair(link));
+        }
+        if (setUp || !sharedSetUp.isEmpty()) {
             ensure("ingress guard", () -> guard.loaded() ? "" : "was missing", guard::load);
             ensure("switch version", this::unknownVersion, this::recordVersion);
         }
+    }
+
+    /** The core maintains the tc filters, because only it knows their addresses. */
+    private String drift(SharedLink link) throws IOException, LinuxException {
+        if (!sharedSetUp.contains(link)) {
+            if (!link.device().hasVeth() && !hasUndoRecord(link)) {
+                return "";
+            }
+            sharedSetUp.add(link);
+        }
+        return new SharedVeth(settings, link).drift();
+    }
+
+    private boolean hasUndoRecord(SharedLink link) throws IOException {
+        try (var configuration = OvsdbSession.open(settings)) {
+            return !configuration.undoRecord(link.switchEnd()).isEmpty();
+        }
+    }
+
+    private void repair(SharedLink link) throws LinuxException {
+        new SharedVeth(settings, link).repair();
+        link.device().repairFilters();
     }
 
     /** A higher value is the operator's choice and stays. */

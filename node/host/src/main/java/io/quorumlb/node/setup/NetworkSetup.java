@@ -112,9 +112,9 @@ public final class NetworkSetup {
 
     /** Runs on every invocation. An interface that is already attached has no addresses or routes, so it passes. */
     private void requireSafeInterfaces() throws IOException, LinuxException {
-        List<String> problems = new InterfaceSafetyCheck(
-                        HostInterfaces.read(), settings.control(), OperatorSession.address())
-                .problems(settings.links());
+        var check = new InterfaceSafetyCheck(HostInterfaces.read(), settings.control(), OperatorSession.address());
+        List<String> problems = new ArrayList<>(check.problems(settings.links()));
+        problems.addAll(check.sharedProblems(settings.shared()));
         if (!problems.isEmpty()) {
             throw new IOException("nothing was changed.\n  " + String.join("\n  ", problems));
         }
@@ -126,12 +126,13 @@ public final class NetworkSetup {
         var guard = new UserspaceIngressGuard(settings);
         SortedSet<String> desired = new TreeSet<>(settings.physical());
         settings.links().forEach(link -> desired.add(link.interfaceName()));
+        settings.shared().forEach(link -> desired.add(link.switchEnd()));
         List<SetupTask> tasks = new ArrayList<>(new UndoTasks(settings, configuration).ports(desired));
         tasks.addAll(inSwitch.bridge());
         if (settings.datapathType() == DatapathType.SYSTEM) {
             tasks.add(new EarlyStartWorkaround(settings, configuration).task());
         }
-        if (settings.hostSeesFrames()) {
+        if (settings.hostSeesFrames() && !settings.links().isEmpty()) {
             tasks.add(new SetupTask(
                     "the host's network stack ignores frames from %s".formatted(String.join(", ", settings.physical())),
                     guard::loaded,
@@ -141,6 +142,9 @@ public final class NetworkSetup {
             tasks.addAll(inSwitch.ports(link));
             tasks.addAll(physical.of(link));
             tasks.add(internalPortTask(configuration, link));
+        }
+        for (SharedLink link : settings.shared()) {
+            tasks.addAll(new SharedLinkTasks(settings, configuration, link).all());
         }
         tasks.add(inSwitch.version());
         return tasks;

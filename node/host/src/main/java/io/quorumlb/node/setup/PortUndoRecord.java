@@ -1,5 +1,7 @@
 package io.quorumlb.node.setup;
 
+import io.quorumlb.linux.SharedInterface;
+import java.util.Optional;
 import io.quorumlb.linux.Offload;
 import io.quorumlb.linux.Route;
 import io.quorumlb.net.InterfacePrefix;
@@ -32,6 +34,8 @@ record PortUndoRecord(SortedMap<String, String> entries) {
     private static final String OFFLOADS = PREFIX + "had-offloads";
     private static final String LINK_LOCAL = PREFIX + "had-link-local";
     private static final String DOWN = PREFIX + "was-down";
+    private static final String SHARED = PREFIX + "shared";
+    private static final String HOST_END = PREFIX + "host-end";
     private static final String YES = "yes";
 
     PortUndoRecord {
@@ -119,6 +123,16 @@ record PortUndoRecord(SortedMap<String, String> entries) {
 
     PortUndoRecord withDown() {
         return with(DOWN, YES);
+    }
+
+    /** Returns the shared interface that setup attached through this port; empty for any other port. */
+    Optional<SharedInterface> shared(String port) {
+        return Optional.ofNullable(entries.get(SHARED))
+                .map(name -> new SharedInterface(name, entries.getOrDefault(HOST_END, ""), port));
+    }
+
+    PortUndoRecord withShared(SharedInterface device) {
+        return with(SHARED, device.name()).with(HOST_END, device.hostEnd());
     }
 
     private SortedSet<InterfacePrefix> addresses(String key) {

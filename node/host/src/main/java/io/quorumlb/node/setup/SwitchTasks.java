@@ -90,12 +90,8 @@ final class SwitchTasks {
 
     /** Returns the tasks for a network's ports. */
     List<SetupTask> ports(NetworkLink link) {
-        String bridge = settings.bridge();
         return List.of(
-                new SetupTask(
-                        "%s is a port of %s, towards %s".formatted(link.physical(), bridge, link.name()),
-                        () -> isAttached(link.physical()),
-                        () -> add(link.physical(), "", Optional.empty())),
+                port(link.physical(), link.name()),
                 new SetupTask(
                         "%s is an internal port with MAC address %s".formatted(link.interfaceName(), link.mac()),
                         () -> isAttached(link.interfaceName())
@@ -106,6 +102,14 @@ final class SwitchTasks {
                                                 port.mac().equals(link.mac().toString()))
                                         .isPresent(),
                         () -> add(link.interfaceName(), "internal", Optional.of(link.mac()))));
+    }
+
+    /** Returns the task that makes an existing interface the bridge's port towards a network. */
+    SetupTask port(String name, String network) {
+        return new SetupTask(
+                "%s is a port of %s, towards %s".formatted(name, settings.bridge(), network),
+                () -> isAttached(name),
+                () -> add(name, "", Optional.empty()));
     }
 
     private boolean isAttached(String port) {

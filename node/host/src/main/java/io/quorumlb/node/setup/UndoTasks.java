@@ -1,5 +1,7 @@
 package io.quorumlb.node.setup;
 
+import io.quorumlb.linux.SharedInterface;
+import java.util.Optional;
 import io.quorumlb.linux.IngressGuard;
 import io.quorumlb.linux.InterfaceAddresses;
 import io.quorumlb.linux.LinkSettings;
@@ -32,6 +34,14 @@ final class UndoTasks {
     /** Returns the tasks that revert everything. */
     List<SetupTask> all() {
         List<SetupTask> tasks = new ArrayList<>(ports(List.of()));
+        // A setup that was interrupted, or whose port was deleted, has left no record.
+        for (SharedLink link : settings.shared()) {
+            SharedInterface device = link.device();
+            tasks.add(new SetupTask(
+                    "the veth pair and the tc filters of %s are removed".formatted(device.name()),
+                    () -> !device.hasVeth() && !device.hasFilters(),
+                    device::remove));
+        }
         tasks.add(new SetupTask("the ingress guard is removed", () -> !IngressGuard.isLoaded(), IngressGuard::remove));
         SwitchLayout layout = configuration.layout();
         if (layout.bridge()
@@ -98,6 +108,11 @@ final class UndoTasks {
 
     private String describe(String name, PortUndoRecord notes) {
         String outcome = notes.created() ? "is removed from %s".formatted(settings.bridge()) : "is restored";
+        Optional<SharedInterface> shared = notes.shared(name);
+        if (shared.isPresent()) {
+            return "%s %s, with its veth pair and the tc filters of %s"
+                    .formatted(name, outcome, shared.get().name());
+        }
         List<String> restored = notes.originalAddresses().stream()
                 .filter(address -> address.address().routable())
                 .map(InterfacePrefix::toString)
@@ -115,7 +130,10 @@ final class UndoTasks {
      */
     private void release(String name) throws IOException, LinuxException {
         PortUndoRecord notes = configuration.undoRecord(name);
-        if (HostInterfaces.has(name)) {
+        Optional<SharedInterface> shared = notes.shared(name);
+        if (shared.isPresent()) {
+            shared.get().remove();
+        } else if (HostInterfaces.has(name)) {
             restore(name, notes);
         }
         configuration.change(

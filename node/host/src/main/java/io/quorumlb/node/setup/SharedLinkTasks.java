@@ -1,0 +1,89 @@
+package io.quorumlb.node.setup;
+
+import io.quorumlb.linux.GuardedInterfaces;
+import io.quorumlb.linux.IngressGuard;
+import io.quorumlb.linux.InterfaceAddresses;
+import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.SharedInterface;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * The tasks that attach a shared link to the bridge. They change no address, route or offload of the host's interface.
+ * The controller adds the filters for the individual addresses.
+ */
+final class SharedLinkTasks {
+    private final NetworkSettings settings;
+    private final OvsdbSession configuration;
+    private final SharedLink link;
+    private final SharedInterface device;
+
+    SharedLinkTasks(NetworkSettings settings, OvsdbSession configuration, SharedLink link) {
+        this.settings = settings;
+        this.configuration = configuration;
+        this.link = link;
+        this.device = link.device();
+    }
+
+    List<SetupTask> all() {
+        var veth = new SharedVeth(settings, link);
+        List<SetupTask> tasks = new ArrayList<>();
+        if (!settings.links().isEmpty() || hasGuard()) {
+            tasks.add(new SetupTask(
+                    "the ingress guard leaves %s alone".formatted(link.interfaceName()),
+                    () -> !hasGuard() || !GuardedInterfaces.read().contains(link.interfaceName()),
+                    this::releaseFromGuard));
+        }
+        tasks.add(new SetupTask(
+                "veth pair %s and %s has the MAC address and MTU of %s"
+                        .formatted(link.hostEnd(), link.switchEnd(), link.interfaceName()),
+                () -> veth.drift().isEmpty(),
+                veth::repair));
+        tasks.add(new SwitchTasks(settings, configuration).port(link.switchEnd(), link.name()));
+        tasks.add(new SetupTask(
+                "tc filters connect %s with %s; the host keeps its addresses"
+                        .formatted(link.interfaceName(), link.hostEnd()),
+                this::hasFilters,
+                this::addFilters));
+        return tasks;
+    }
+
+    /** A kernel without nftables has no guard, and a shared link needs none. */
+    private static boolean hasGuard() {
+        try {
+            return IngressGuard.isLoaded();
+        } catch (LinuxException _) {
+            return false;
+        }
+    }
+
+    /** The interface was dedicated to the bridge before. */
+    private void releaseFromGuard() throws LinuxException {
+        IngressGuard.remove();
+        if (settings.hostSeesFrames() && !settings.links().isEmpty()) {
+            IngressGuard.load(settings.physical());
+        }
+    }
+
+    private boolean hasFilters() throws LinuxException {
+        SharedInterface.Redirects found = device.read();
+        return record().shared(link.switchEnd()).filter(device::equals).isPresent()
+                && found.problem().isEmpty()
+                && Collections.disjoint(found.addresses(), InterfaceAddresses.readAll());
+    }
+
+    private void addFilters() throws IOException, LinuxException {
+        var before = record().shared(link.switchEnd());
+        if (before.isPresent() && !before.get().equals(device)) {
+            before.get().removeFilters();
+        }
+        configuration.saveUndoRecord(link.switchEnd(), record().withShared(device));
+        device.repairFilters();
+    }
+
+    private PortUndoRecord record() {
+        return configuration.undoRecord(link.switchEnd());
+    }
+}
