@@ -1,14 +1,14 @@
 package io.quorumlb.linux;
 
-import io.quorumlb.net.Ipv6Address;
-import java.util.List;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Ipv6Address;
 import java.lang.foreign.MemorySegment;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;

@@ -1,12 +1,12 @@
 package io.quorumlb.linux;
 
 import io.quorumlb.net.IpAddress;
-import java.util.LinkedHashSet;
-import java.util.SortedSet;
-import java.util.Set;
 import io.quorumlb.net.Ipv6Address;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.SortedSet;
 
 /**
  * Multicast group memberships that outlive this process. The kernel reports them and responds to MLD queries (RFC

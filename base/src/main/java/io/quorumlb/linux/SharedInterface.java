@@ -65,19 +65,26 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
             return Optional.of("%s is not an Ethernet interface; use one that supports ARP".formatted(name));
         }
         if (device.masterKind().equals("openvswitch")) {
-            return Optional.of("%s is a port of Open vSwitch; share the interface that has the host's address"
-                    .formatted(name));
+            return Optional.of(
+                    "%s is a port of Open vSwitch; share the interface that has the host's address".formatted(name));
         }
         if (master.isPresent() && !device.masterKind().equals("vrf")) {
             return Optional.of("%s is a port of %s %s; share %s instead"
-                    .formatted(name, master.get().kind(), master.get().name(), master.get().name()));
+                    .formatted(
+                            name,
+                            master.get().kind(),
+                            master.get().name(),
+                            master.get().name()));
         }
         if (device.rewritesMac()) {
             return Optional.of(("%s is a bond in mode balance-tlb or balance-alb, which rewrites MAC addresses;"
                             + " use mode active-backup or 802.3ad")
                     .formatted(name));
         }
-        if (new TrafficControl(device).qdisc().filter(kind -> !kind.equals(CLSACT)).isPresent()) {
+        if (new TrafficControl(device)
+                .qdisc()
+                .filter(kind -> !kind.equals(CLSACT))
+                .isPresent()) {
             return Optional.of(("%s has the 'ingress' qdisc, which has no egress hook. Move its filters to a clsact"
                             + " qdisc: tc qdisc del dev %s ingress; tc qdisc add dev %s clsact")
                     .formatted(name, name, name));
@@ -152,7 +159,8 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         try {
             Files.writeString(setting, "1");
         } catch (IOException _) {
-            // In a container and in the controller's unit /proc/sys is read-only. Without an address IPv6 is silent too.
+            // In a container and in the controller's unit /proc/sys is read-only. Without an address IPv6 is silent
+            // too.
             if (Files.exists(setting)) {
                 LinkSettings.setGeneratesLinkLocal(end, false);
             }

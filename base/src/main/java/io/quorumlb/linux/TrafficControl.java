@@ -182,11 +182,13 @@ record TrafficControl(NetworkDevice device) {
     }
 
     private static byte[] selector(U32Filter filter) {
-        ByteBuffer out = host(new byte[SELECTOR_BYTES + KEY_BYTES * filter.keys().size()]);
+        ByteBuffer out =
+                host(new byte[SELECTOR_BYTES + KEY_BYTES * filter.keys().size()]);
         out.put(0, (byte) (filter.jump().isEmpty() ? TC_U32_TERMINAL : 0));
         out.put(2, (byte) filter.keys().size());
-        filter.jump().ifPresent(jump -> out.putShort(10, (short) jump.hashOffset())
-                .putInt(12, networkOrder(U32Filter.BUCKETS - 1)));
+        filter.jump()
+                .ifPresent(jump ->
+                        out.putShort(10, (short) jump.hashOffset()).putInt(12, networkOrder(U32Filter.BUCKETS - 1)));
         out.position(SELECTOR_BYTES);
         for (Key key : filter.keys()) {
             out.putInt(networkOrder(key.mask()))

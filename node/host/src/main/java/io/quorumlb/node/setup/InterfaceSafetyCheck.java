@@ -14,7 +14,8 @@ import java.util.TreeSet;
  * Finds interfaces that must not be attached to the bridge because the host or the operator would lose connectivity.
  */
 final class InterfaceSafetyCheck {
-    private static final String SHARE = ". To let the host keep it, write 'shared' in place of 'physical' and 'addresses'";
+    private static final String SHARE =
+            ". To let the host keep it, write 'shared' in place of 'physical' and 'addresses'";
 
     private final HostInterfaces host;
     private final IpAddress control;

@@ -1,7 +1,5 @@
 package io.quorumlb.node.setup;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.ovs.flow.DatapathType;
@@ -9,7 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;

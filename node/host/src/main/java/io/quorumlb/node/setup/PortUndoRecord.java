@@ -1,15 +1,15 @@
 package io.quorumlb.node.setup;
 
-import io.quorumlb.linux.SharedInterface;
-import java.util.Optional;
 import io.quorumlb.linux.Offload;
 import io.quorumlb.linux.Route;
+import io.quorumlb.linux.SharedInterface;
 import io.quorumlb.net.InterfacePrefix;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;

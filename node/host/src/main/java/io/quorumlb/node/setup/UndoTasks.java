@@ -1,7 +1,5 @@
 package io.quorumlb.node.setup;
 
-import io.quorumlb.linux.SharedInterface;
-import java.util.Optional;
 import io.quorumlb.linux.IngressGuard;
 import io.quorumlb.linux.InterfaceAddresses;
 import io.quorumlb.linux.LinkSettings;
@@ -9,6 +7,7 @@ import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.Offload;
 import io.quorumlb.linux.Route;
 import io.quorumlb.linux.Routes;
+import io.quorumlb.linux.SharedInterface;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.ovs.ovsdb.DatabaseChange;
 import io.quorumlb.ovs.ovsdb.SwitchLayout;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;

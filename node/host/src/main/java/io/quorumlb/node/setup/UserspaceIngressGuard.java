@@ -12,7 +12,9 @@ import io.quorumlb.linux.LinuxException;
  */
 record UserspaceIngressGuard(NetworkSettings settings) {
     boolean loaded() throws LinuxException {
-        return !settings.hostSeesFrames() || settings.links().isEmpty() || GuardedInterfaces.read().containsAll(settings.physical());
+        return !settings.hostSeesFrames()
+                || settings.links().isEmpty()
+                || GuardedInterfaces.read().containsAll(settings.physical());
     }
 
     void load() throws LinuxException {

@@ -72,8 +72,8 @@ record ConfigurationField<T>(String path, ValueType<T> type, Presence presence, 
             ValueType.ZONES,
             "40000-59999",
             "conntrack zones that this node may use; by default any, chosen by pool ID");
-    static final ConfigurationField<String> UPLINK_LINK = optional(
-            "uplink.link", ValueType.NAME, "lan", "shared link that leads to clients and is a segment too");
+    static final ConfigurationField<String> UPLINK_LINK =
+            optional("uplink.link", ValueType.NAME, "lan", "shared link that leads to clients and is a segment too");
     static final ConfigurationField<Ipv4Address> NEXT_HOP = optional(
             "uplink.nextHop",
             ValueType.IPV4,
@@ -97,9 +97,15 @@ record ConfigurationField<T>(String path, ValueType<T> type, Presence presence, 
             "eth0",
             "interface that the host keeps using, with its addresses; in place of the link's other fields");
     static final ConfigurationField<String> LINKS_PHYSICAL = optional(
-            "links.*.physical", ValueType.INTERFACE, "eno2", "dedicated interface, which setup attaches to the bridge; required without shared");
+            "links.*.physical",
+            ValueType.INTERFACE,
+            "eno2",
+            "dedicated interface, which setup attaches to the bridge; required without shared");
     static final ConfigurationField<SortedSet<InterfacePrefix>> LINKS_ADDRESSES = optional(
-            "links.*.addresses", ValueType.ADDRESSES, "192.0.2.11/24", "the node's local addresses on this network; required without shared");
+            "links.*.addresses",
+            ValueType.ADDRESSES,
+            "192.0.2.11/24",
+            "the node's local addresses on this network; required without shared");
     static final ConfigurationField<String> LINKS_INTERFACE = optional(
             "links.*.interface",
             ValueType.INTERFACE,

@@ -1,6 +1,5 @@
 package io.quorumlb.node.config;
 
-import static io.quorumlb.node.config.ConfigurationField.UPLINK_LINK;
 import static io.quorumlb.node.config.ConfigurationField.ACCESS_CERTIFICATE;
 import static io.quorumlb.node.config.ConfigurationField.ACCESS_CLIENT_CA;
 import static io.quorumlb.node.config.ConfigurationField.ACCESS_KEY;
@@ -33,6 +32,7 @@ import static io.quorumlb.node.config.ConfigurationField.PORTS_PEER;
 import static io.quorumlb.node.config.ConfigurationField.PORTS_RAFT;
 import static io.quorumlb.node.config.ConfigurationField.PORT_TYPE;
 import static io.quorumlb.node.config.ConfigurationField.SOCKET;
+import static io.quorumlb.node.config.ConfigurationField.UPLINK_LINK;
 import static io.quorumlb.node.config.ConfigurationField.VIPS;
 import static io.quorumlb.node.config.ConfigurationField.VIPS_6;
 import static io.quorumlb.node.config.ConfigurationField.VIP_PREFIXES;
@@ -112,7 +112,8 @@ final class ConfigurationReader {
                 links.links(),
                 links.sharedLinks(),
                 root.has("announce")
-                        ? Optional.of(new NodeConfiguration.Announce(announce.get(BIRD_SOCKET), routeFiles, announce.get(LEASE)))
+                        ? Optional.of(new NodeConfiguration.Announce(
+                                announce.get(BIRD_SOCKET), routeFiles, announce.get(LEASE)))
                         : Optional.empty(),
                 new NodeConfiguration.Election(election.get(ELECTION_MIN), election.get(ELECTION_MAX)),
                 access(root),

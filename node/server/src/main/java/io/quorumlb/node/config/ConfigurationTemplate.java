@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -21,7 +23,7 @@ import java.util.stream.Collectors;
  *
  * @param nodes the control address of every node
  * @param links the networks by name, including {@code uplink}
- * @param nextHops the routers towards clients, one or two
+ * @param nextHops the routers towards clients; may be empty if the link is shared
  * @param access the directory of the node's certificate
  */
 public record ConfigurationTemplate(
@@ -37,17 +39,42 @@ public record ConfigurationTemplate(
     /** Fields that {@code links} implies, and the alternative to the {@code access} section. */
     private static final Set<ConfigurationField<?>> OMITTED = Set.of(
             ConfigurationField.ACCESS_OPEN,
-            ConfigurationField.UPLINK_LINK,
             ConfigurationField.UPLINK_PORT,
             ConfigurationField.UPLINK_INTERFACE,
             ConfigurationField.SEGMENTS_PORT,
             ConfigurationField.SEGMENTS_INTERFACE);
 
-    /** A network that the node is attached to. */
+    /**
+     * A network that the node is attached to.
+     *
+     * @param addresses empty if the host keeps the interface
+     */
     public record Link(String physical, SortedSet<InterfacePrefix> addresses) {
+        boolean shared() {
+            return addresses.isEmpty();
+        }
+
         String text() {
             return addresses.stream().map(InterfacePrefix::toString).collect(Collectors.joining(" "));
         }
+    }
+
+    /** Returns the file of a node without BIRD, whose one shared link is both uplink and segment. */
+    public static ConfigurationTemplate shared(
+            NodeId self,
+            String cluster,
+            SortedMap<NodeId, Ipv4Address> nodes,
+            String linkName,
+            String interfaceName,
+            SortedMap<IpFamily, IpAddress> nextHops,
+            Path access) {
+        SortedMap<String, Link> links = new TreeMap<>(Map.of(linkName, new Link(interfaceName, new TreeSet<>())));
+        return new ConfigurationTemplate(self, cluster, nodes, links, nextHops, access);
+    }
+
+    /** Returns true if one shared link is the node's only network. */
+    private boolean flat() {
+        return links.size() == 1 && links.firstEntry().getValue().shared();
     }
 
     /** Returns the file's content. */
@@ -60,7 +87,7 @@ public record ConfigurationTemplate(
                 """);
         String section = "";
         for (ConfigurationField<?> field : ConfigurationField.all()) {
-            if (OMITTED.contains(field)) {
+            if (OMITTED.contains(field) || (field.equals(ConfigurationField.UPLINK_LINK) && !flat())) {
                 continue;
             }
             if (!field.section().equals(section)) {
@@ -93,6 +120,10 @@ public record ConfigurationTemplate(
             ConfigurationField<?> routes = ipv4 ? ConfigurationField.VIPS : ConfigurationField.VIPS_6;
             values.put(routes, routes.example());
         });
+        if (flat()) {
+            values.put(ConfigurationField.UPLINK_LINK, links.firstKey());
+            values.keySet().removeIf(field -> field.section().equals("announce"));
+        }
         return values;
     }
 
@@ -132,6 +163,13 @@ public record ConfigurationTemplate(
     }
 
     private String linksText() {
+        if (flat()) {
+            return withComment("links:", "networks that 'lbnode setup' attaches")
+                    + withComment("  %s:".formatted(links.firstKey()), "the segment's name")
+                    + withComment(
+                            "    shared: " + links.firstEntry().getValue().physical(),
+                            "interface that the host keeps using, with its addresses");
+        }
         var text = new StringBuilder(withComment(
                 "links:", "networks that 'lbnode setup' creates: uplink leads to clients, the others to members"));
         links.entrySet().stream()

@@ -1,20 +1,18 @@
 package io.quorumlb.node.config;
 
-import static io.quorumlb.node.config.ConfigurationField.LINKS_SHARED;
-import static io.quorumlb.node.config.ConfigurationField.UPLINK_LINK;
-import java.util.stream.Stream;
-import io.quorumlb.node.setup.SharedLink;
 import static io.quorumlb.node.config.ConfigurationField.CLUSTER_ID;
 import static io.quorumlb.node.config.ConfigurationField.LINKS_ADDRESSES;
 import static io.quorumlb.node.config.ConfigurationField.LINKS_INTERFACE;
 import static io.quorumlb.node.config.ConfigurationField.LINKS_MAC;
 import static io.quorumlb.node.config.ConfigurationField.LINKS_PHYSICAL;
+import static io.quorumlb.node.config.ConfigurationField.LINKS_SHARED;
 import static io.quorumlb.node.config.ConfigurationField.NEXT_HOP;
 import static io.quorumlb.node.config.ConfigurationField.NEXT_HOP_6;
 import static io.quorumlb.node.config.ConfigurationField.NODE;
 import static io.quorumlb.node.config.ConfigurationField.SEGMENTS_INTERFACE;
 import static io.quorumlb.node.config.ConfigurationField.SEGMENTS_PORT;
 import static io.quorumlb.node.config.ConfigurationField.UPLINK_INTERFACE;
+import static io.quorumlb.node.config.ConfigurationField.UPLINK_LINK;
 import static io.quorumlb.node.config.ConfigurationField.UPLINK_PORT;
 
 import io.quorumlb.consensus.model.NodeId;
@@ -23,12 +21,14 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.setup.NetworkLink;
+import io.quorumlb.node.setup.SharedLink;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Reads the {@code links} section and derives the uplink and segment attachments from it. A network that has a link
@@ -172,7 +172,10 @@ final class LinksReader {
             ConfigurationField<String> interfaceField) {
         SharedLink sharedLink = shared.get(name);
         if (sharedLink != null) {
-            reject(section, List.of(portField, interfaceField), "is implied by links.%s.shared; remove it here".formatted(name));
+            reject(
+                    section,
+                    List.of(portField, interfaceField),
+                    "is implied by links.%s.shared; remove it here".formatted(name));
             YamlSection entry = root.section("links").section(name);
             Stream.of(sharedLink.interfaceName(), sharedLink.switchEnd(), sharedLink.hostEnd())
                     .forEach(device -> reserve(entry, LINKS_SHARED, device));

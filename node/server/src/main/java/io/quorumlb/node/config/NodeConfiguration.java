@@ -1,6 +1,5 @@
 package io.quorumlb.node.config;
 
-import io.quorumlb.node.setup.SharedLink;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.raft.ClusterBootstrap;
@@ -17,6 +16,7 @@ import io.quorumlb.node.core.state.VipRules;
 import io.quorumlb.node.peer.PeerSettings;
 import io.quorumlb.node.setup.NetworkLink;
 import io.quorumlb.node.setup.NetworkSettings;
+import io.quorumlb.node.setup.SharedLink;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.PortType;
@@ -160,7 +160,13 @@ public record NodeConfiguration(
     /** Returns the desired host network. */
     public NetworkSettings network() {
         return new NetworkSettings(
-                ovs.bridge(), ovs.rundir(), dataplane.datapathType(), dataplane.portType(), links, sharedLinks, address());
+                ovs.bridge(),
+                ovs.rundir(),
+                dataplane.datapathType(),
+                dataplane.portType(),
+                links,
+                sharedLinks,
+                address());
     }
 
     /**

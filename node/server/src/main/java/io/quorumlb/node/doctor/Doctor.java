@@ -1,12 +1,12 @@
 package io.quorumlb.node.doctor;
 
-import io.quorumlb.node.setup.SharedLink;
 import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.core.report.state.DoctorFinding;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.setup.SharedLink;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.Examination;
 import java.nio.file.Path;

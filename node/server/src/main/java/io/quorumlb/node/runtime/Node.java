@@ -1,7 +1,5 @@
 package io.quorumlb.node.runtime;
 
-import io.quorumlb.node.announce.NoAnnouncer;
-import io.quorumlb.node.announce.Announcer;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.quorumlb.consensus.log.LogEvent;
@@ -18,8 +16,10 @@ import io.quorumlb.linux.KernelDatapath;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.access.ClientAccess;
+import io.quorumlb.node.announce.Announcer;
 import io.quorumlb.node.announce.BirdAnnouncer;
 import io.quorumlb.node.announce.BirdExports;
+import io.quorumlb.node.announce.NoAnnouncer;
 import io.quorumlb.node.api.ApiServer;
 import io.quorumlb.node.api.write.FencedLog;
 import io.quorumlb.node.config.NodeConfiguration;
@@ -206,9 +206,8 @@ public final class Node {
             Doctor doctor)
             throws IOException, InterruptedException {
 
-        List<String> interfaces = settings.attachments().stream()
-                .map(Attachment::interfaceName)
-                .toList();
+        List<String> interfaces =
+                settings.attachments().stream().map(Attachment::interfaceName).toList();
         peers.rejectReplacedHosts(() -> {
             NodeState state = controller.state();
             return state.log().caughtUp() && !state.log().isLeaderless()

@@ -113,7 +113,9 @@ public class ConfigurationFileTest {
                         IpFamily.IPV4, Path.of("/run/quorumlb/vips.conf"),
                         IpFamily.IPV6, Path.of("/run/quorumlb/vips6.conf")),
                 configuration.announce().orElseThrow().vips());
-        assertEquals(Path.of("/run/quorumlb/lease"), configuration.announce().orElseThrow().lease());
+        assertEquals(
+                Path.of("/run/quorumlb/lease"),
+                configuration.announce().orElseThrow().lease());
         assertEquals(
                 new NodeConfiguration.Election(Duration.ofMillis(300), Duration.ofSeconds(1)),
                 configuration.election());
@@ -226,7 +228,8 @@ public class ConfigurationFileTest {
         assertEquals(
                 List.of(IpFamily.IPV6),
                 List.copyOf(ConfigurationFile.parse("node.yaml", six)
-                        .announce().orElseThrow()
+                        .announce()
+                        .orElseThrow()
                         .vips()
                         .keySet()));
     }

@@ -1,9 +1,7 @@
 package io.quorumlb.node.config;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import io.quorumlb.node.setup.SharedLink;
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,8 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.setup.NetworkLink;
+import io.quorumlb.node.setup.SharedLink;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,8 +78,22 @@ class LinksReaderTest {
     }
 
     @Test
+    void templateOfAFlatNetworkIsValid() throws Exception {
+        NodeConfiguration flat = parse(FLAT);
+        for (var nextHops :
+                List.of(flat.uplink().nextHops(), parse(GOOD).uplink().nextHops())) {
+            NodeConfiguration written = parse(ConfigurationTemplate.shared(
+                            flat.self(), "lb", flat.nodes(), "lan", "eth0", nextHops, Path.of("/etc/lb"))
+                    .text());
+            assertEquals(new NodeConfiguration.Uplink(flat.uplink().attachment(), nextHops), written.uplink());
+            assertTrue(written.announce().isEmpty());
+        }
+    }
+
+    @Test
     void sharedUplinkCombinesWithDedicatedSegmentAndBgp() throws Exception {
-        NodeConfiguration configuration = parse(GOOD.replaceFirst("physical: eno2\\s+addresses: .*", "shared: bond0.7"));
+        NodeConfiguration configuration =
+                parse(GOOD.replaceFirst("physical: eno2\\s+addresses: .*", "shared: bond0.7"));
         assertEquals(
                 new Attachment("qlbs-uplink", "bond0.7", true),
                 configuration.uplink().attachment());

@@ -59,11 +59,13 @@ class ReleasedConfigurationTest {
         assertEquals(
                 Map.of("blue", new Attachment("eth2", "blue0"), "green-2", new Attachment("eth3", "green0")),
                 full.segments());
-        assertEquals(Path.of("/run/bird/bird.ctl"), full.announce().orElseThrow().birdSocket());
+        assertEquals(
+                Path.of("/run/bird/bird.ctl"), full.announce().orElseThrow().birdSocket());
         assertEquals(
                 Map.of(IpFamily.IPV4, Path.of("/etc/bird/vips.conf"), IpFamily.IPV6, Path.of("/etc/bird/vips6.conf")),
                 full.announce().orElseThrow().vips());
-        assertEquals(Path.of("/run/quorumlb/lease"), full.announce().orElseThrow().lease());
+        assertEquals(
+                Path.of("/run/quorumlb/lease"), full.announce().orElseThrow().lease());
         assertEquals(Duration.ofMillis(150), full.election().min());
         assertEquals(Duration.ofSeconds(2), full.election().max());
         assertEquals(

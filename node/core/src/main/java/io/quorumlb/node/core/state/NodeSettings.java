@@ -1,7 +1,5 @@
 package io.quorumlb.node.core.state;
 
-import java.util.stream.Stream;
-import java.util.List;
 import io.quorumlb.consensus.machine.ClusterNodes;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
@@ -12,9 +10,11 @@ import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A node's identity and local configuration.
@@ -57,7 +57,9 @@ public record NodeSettings(
         nextHops = Collections.unmodifiableSortedMap(new TreeMap<>(nextHops));
         segments = Collections.unmodifiableSortedMap(new TreeMap<>(segments));
         if (nextHops.isEmpty() && !segments.containsValue(uplink)) {
-            throw new IllegalArgumentException("node '%s' has no next hop; at least one is required unless the uplink is a segment too".formatted(self));
+            throw new IllegalArgumentException(
+                    "node '%s' has no next hop; at least one is required unless the uplink is a segment too"
+                            .formatted(self));
         }
     }
 
