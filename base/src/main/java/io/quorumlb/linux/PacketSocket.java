@@ -34,7 +34,11 @@ public final class PacketSocket implements Pollable, AutoCloseable {
         /** ARP. */
         ARP(0x0806),
         /** IPv6 neighbour advertisements without extension headers. */
-        NEIGHBOUR_ADVERTISEMENT(0x86dd);
+        NEIGHBOUR_ADVERTISEMENT(0x86dd),
+        /** ICMP echo replies without IP options. */
+        ECHO_REPLY(0x0800),
+        /** ICMPv6 echo replies without extension headers. */
+        ECHO_REPLY_V6(0x86dd);
 
         private final int etherType;
 
@@ -58,8 +62,14 @@ public final class PacketSocket implements Pollable, AutoCloseable {
         // Protocol 0: nothing is received before the filter is attached.
         int socket = Libc.socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
         try (Arena arena = Arena.ofConfined()) {
-            if (kind == Kind.NEIGHBOUR_ADVERTISEMENT) {
-                Libc.setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, advertisementsOnly(arena));
+            Optional<MemorySegment> filter = switch (kind) {
+                case ARP -> Optional.empty();
+                case NEIGHBOUR_ADVERTISEMENT -> Optional.of(icmpOnly(arena, 20, 58, 54, 136));
+                case ECHO_REPLY -> Optional.of(icmpOnly(arena, 23, 1, 34, 0));
+                case ECHO_REPLY_V6 -> Optional.of(icmpOnly(arena, 20, 58, 54, 129));
+            };
+            if (filter.isPresent()) {
+                Libc.setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, filter.get());
             }
             MemorySegment address = arena.allocate(SOCKADDR_LL_BYTES, 4);
             address.set(JAVA_SHORT_UNALIGNED, 0, (short) AF_PACKET);
@@ -73,13 +83,13 @@ public final class PacketSocket implements Pollable, AutoCloseable {
         }
     }
 
-    /** Builds a classic BPF filter (linux/filter.h): next header 58 at byte 20, type 136 at byte 54. */
-    private static MemorySegment advertisementsOnly(Arena arena) {
+    /** Builds a classic BPF filter (linux/filter.h) for an IP protocol and an ICMP type at the given frame offsets. */
+    private static MemorySegment icmpOnly(Arena arena, int protocolAt, int protocol, int typeAt, int type) {
         int[][] program = {
-            {0x30, 0, 0, 20},
-            {0x15, 0, 3, 58},
-            {0x30, 0, 0, 54},
-            {0x15, 0, 1, 136},
+            {0x30, 0, 0, protocolAt},
+            {0x15, 0, 3, protocol},
+            {0x30, 0, 0, typeAt},
+            {0x15, 0, 1, type},
             {0x06, 0, 0, FRAME_BYTES_MAX},
             {0x06, 0, 0, 0}
         };

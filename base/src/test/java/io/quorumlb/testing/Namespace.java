@@ -1,5 +1,13 @@
 package io.quorumlb.testing;
 
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Assertions;
@@ -38,6 +46,43 @@ public final class Namespace implements AutoCloseable {
     /** Runs a command inside to its end and returns what it wrote; it must succeed. */
     public String run(String... command) {
         return OvsTools.run(inside(command));
+    }
+
+    /** Runs code of this process inside, on a thread of its own. Sockets that it opens belong to the namespace. */
+    public <T> T call(Callable<T> work) {
+        var task = new FutureTask<T>(() -> {
+            enter();
+            return work.call();
+        });
+        Thread.ofPlatform().name(name).start(task);
+        try {
+            return task.get();
+        } catch (ExecutionException e) {
+            throw new AssertionError("in " + name + ": " + e.getCause(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("interrupted", e);
+        }
+    }
+
+    /** Moves the calling thread into the namespace. */
+    private void enter() {
+        try (Arena arena = Arena.ofConfined()) {
+            int descriptor = (int) function("open", ValueLayout.ADDRESS, ValueLayout.JAVA_INT)
+                    .invokeExact(arena.allocateFrom("/run/netns/" + name), 0);
+            int result = (int) function("setns", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT)
+                    .invokeExact(descriptor, 0);
+            var _ = (int) function("close", ValueLayout.JAVA_INT).invokeExact(descriptor);
+            Assertions.assertEquals(0, result, "setns");
+        } catch (Throwable e) {
+            throw new AssertionError("cannot enter " + name, e);
+        }
+    }
+
+    private static MethodHandle function(String name, ValueLayout... arguments) {
+        Linker linker = Linker.nativeLinker();
+        return linker.downcallHandle(
+                linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(ValueLayout.JAVA_INT, arguments));
     }
 
     /** Runs {@code ip} inside. */

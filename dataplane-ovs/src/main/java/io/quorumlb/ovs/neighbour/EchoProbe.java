@@ -1,0 +1,39 @@
+package io.quorumlb.ovs.neighbour;
+
+import io.quorumlb.linux.Poller;
+import io.quorumlb.linux.PacketSocket;
+import io.quorumlb.linux.NetworkInterfaces;
+import java.util.List;
+import io.quorumlb.linux.LinuxException;
+import io.quorumlb.ovs.packet.EchoRequest;
+import java.time.Duration;
+/**
+ * Sends an echo request on a packet socket and waits for its reply. A packet socket receives the reply before the
+ * host's firewall sees it, and needs neither a route nor a neighbour entry.
+ */
+public final class EchoProbe {
+    private EchoProbe() {}
+
+    /**
+     * Returns true if the reply arrives in time. Blocks in native calls, so it must not run on a virtual thread.
+     *
+     * @throws LinuxException if the request cannot be sent
+     */
+    public static boolean responds(String interfaceName, EchoRequest request, Duration timeout) throws LinuxException {
+        PacketSocket.Kind replies = switch (request.target().family()) {
+            case IPV4 -> PacketSocket.Kind.ECHO_REPLY;
+            case IPV6 -> PacketSocket.Kind.ECHO_REPLY_V6;
+        };
+        try (PacketSocket socket = PacketSocket.open(NetworkInterfaces.index(interfaceName), replies)) {
+            socket.send(request.bytes());
+            long deadline = System.nanoTime() + timeout.toNanos();
+            for (long left = timeout.toNanos(); left > 0; left = deadline - System.nanoTime()) {
+                Poller.await(List.of(socket), Duration.ofNanos(left).plusMillis(1));
+                if (socket.read().filter(request::isAnsweredBy).isPresent()) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.quorumlb.ovs.packet;
+
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.IpAddress;
+import java.util.Arrays;
+/**
+ * An ICMP or ICMPv6 echo request in an Ethernet frame. Naming the destination MAC address bypasses neighbour
+ * resolution, so the request reaches one particular node, whichever node responds to ARP for the target.
+ *
+ * @param destination Ethernet destination
+ * @param source Ethernet source
+ * @param sender IP source
+ * @param target IP destination, of the same family
+ * @param token the identifier and sequence number, which the reply repeats
+ */
+public record EchoRequest(MacAddress destination, MacAddress source, IpAddress sender, IpAddress target, int token) {
+    private static final int ICMP = 1;
+    private static final int ICMPV6 = 58;
+    private static final int IPV4_HEADER_BYTES = 20;
+    private static final int IPV6_HEADER_BYTES = 40;
+    private static final int IPV4_CHECKSUM_AT = 10;
+    private static final int ICMP_CHECKSUM_AT = 2;
+    private static final int ECHO_HEADER_BYTES = 8;
+    /** Fills the shortest Ethernet frame. */
+    private static final int MESSAGE_BYTES = 26;
+
+    private static final int TTL = 64;
+
+    /** Checks that both addresses have the same family. */
+    public EchoRequest {
+        if (sender.family() != target.family()) {
+            throw new IllegalArgumentException(
+                    "sender %s and target %s have different address families".formatted(sender, target));
+        }
+    }
+
+    /** Returns the frame without its check sequence. */
+    public byte[] bytes() {
+        byte[] header = ipv4() ? ipv4Header() : ipv6Header();
+        byte[] message = new FrameWriter(MESSAGE_BYTES)
+                .octet(ipv4() ? 8 : 128)
+                .octet(0)
+                .uint16(0)
+                .uint32(token)
+                .frame();
+        setChecksum(
+                message,
+                ICMP_CHECKSUM_AT,
+                ipv4() ? message : InternetChecksum.withPseudoHeader(sender.bytes(), target.bytes(), ICMPV6, message));
+        return new FrameWriter(ReceivedPacket.ETHERNET_BYTES + header.length + message.length)
+                .mac(destination)
+                .mac(source)
+                .uint16(ipv4() ? 0x0800 : 0x86dd)
+                .octets(header)
+                .octets(message)
+                .frame();
+    }
+
+    /** Returns true if the frame is the reply to this request, from the MAC address that it was sent to. */
+    public boolean isAnsweredBy(byte[] frame) {
+        return ReceivedPacket.parse(frame)
+                .filter(packet -> packet.protocol() == (ipv4() ? ICMP : ICMPV6)
+                        && new FrameReader(packet.sourceMac()).mac().equals(destination)
+                        && Arrays.equals(packet.source(), target.bytes()))
+                .flatMap(packet -> packet.transport(ECHO_HEADER_BYTES))
+                .filter(echo -> {
+                    int type = echo.octet();
+                    echo.octet();
+                    echo.uint16();
+                    return type == (ipv4() ? 0 : 129) && echo.uint32() == token;
+                })
+                .isPresent();
+    }
+
+    private boolean ipv4() {
+        return target.family() == IpFamily.IPV4;
+    }
+
+    private byte[] ipv4Header() {
+        byte[] header = new FrameWriter(IPV4_HEADER_BYTES)
+                .uint16(0x4500)
+                .uint16(IPV4_HEADER_BYTES + MESSAGE_BYTES)
+                .uint32(0)
+                .octet(TTL)
+                .octet(ICMP)
+                .uint16(0)
+                .address(sender)
+                .address(target)
+                .frame();
+        setChecksum(header, IPV4_CHECKSUM_AT, header);
+        return header;
+    }
+
+    private byte[] ipv6Header() {
+        return new FrameWriter(IPV6_HEADER_BYTES)
+                .uint32(6 << 28)
+                .uint16(MESSAGE_BYTES)
+                .octet(ICMPV6)
+                .octet(TTL)
+                .address(sender)
+                .address(target)
+                .frame();
+    }
+
+    private static void setChecksum(byte[] bytes, int at, byte[] covered) {
+        int checksum = InternetChecksum.of(covered);
+        bytes[at] = (byte) (checksum >>> Byte.SIZE);
+        bytes[at + 1] = (byte) checksum;
+    }
+}
