@@ -336,6 +336,39 @@ public sealed interface Action {
     }
 
     /**
+     * The {@code learn} action, restricted to one constant flow: it adds a permanent flow that drops. The switch deletes
+     * the learned flows with this table and cookie when the last flow with such an action goes ({@code
+     * delete_learned}).
+     *
+     * @param key table, priority and match of the learned flow; each field is matched exactly
+     * @param cookie cookie of the learned flow
+     */
+    record Learn(FlowKey key, long cookie) implements Action {
+        /** Rejects masked and unknown fields. */
+        public Learn {
+            if (!key.match().unrecognised().isEmpty()
+                    || !key.match().terms().stream().allMatch(Match.Term::isExact)) {
+                throw new IllegalArgumentException("learn: every field must be matched exactly, got " + key.match());
+            }
+        }
+
+        /** Returns the flow that the action adds. */
+        public Flow learned() {
+            return new Flow(key, cookie, List.of());
+        }
+
+        @Override
+        public String toString() {
+            return "learn(table=%d,priority=%d,delete_learned,cookie=0x%x%s)"
+                    .formatted(
+                            key.table(),
+                            key.priority(),
+                            cookie,
+                            key.match().terms().stream().map(term -> "," + term).collect(Collectors.joining()));
+        }
+    }
+
+    /**
      * An action found in a switch that this program never writes.
      *
      * @param bytes the whole action with its header, in hexadecimal

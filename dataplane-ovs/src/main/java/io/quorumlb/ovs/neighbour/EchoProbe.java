@@ -1,12 +1,13 @@
 package io.quorumlb.ovs.neighbour;
 
-import io.quorumlb.linux.Poller;
-import io.quorumlb.linux.PacketSocket;
-import io.quorumlb.linux.NetworkInterfaces;
-import java.util.List;
 import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.NetworkInterfaces;
+import io.quorumlb.linux.PacketSocket;
+import io.quorumlb.linux.Poller;
 import io.quorumlb.ovs.packet.EchoRequest;
 import java.time.Duration;
+import java.util.List;
+
 /**
  * Sends an echo request on a packet socket and waits for its reply. A packet socket receives the reply before the
  * host's firewall sees it, and needs neither a route nor a neighbour entry.

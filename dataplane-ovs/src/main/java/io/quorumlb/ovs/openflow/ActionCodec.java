@@ -30,6 +30,9 @@ final class ActionCodec {
     private static final int NX_CT_F_COMMIT = 1;
     private static final int NX_CT_F_FORCE = 2;
     private static final int CT_CLEAR_LENGTH = 16;
+    /** OpenFlow forbids writing the standard {@code in_port} field. Its 16-bit Nicira form is writable. */
+    private static final int NXM_OF_IN_PORT = 0x0000_0002;
+
     private static final int OFPP_IN_PORT_16 = 0xfff8;
     private static final int OFPTT_CURRENT = 0xff;
     private static final int RESUBMIT_LENGTH = 16;
@@ -59,8 +62,19 @@ final class ActionCodec {
                 out.writeShort(OFPAT_EXPERIMENTER).writeShort(CT_CLEAR_LENGTH);
                 out.writeInt(Wire.NX_VENDOR_ID).writeShort(NXAST_CT_CLEAR).writeZero(6);
             }
+            case Action.Learn learn -> {
+                int start = begin(OFPAT_EXPERIMENTER, out);
+                LearnCodec.encode(learn, out.writeInt(Wire.NX_VENDOR_ID));
+                finish(start, out);
+            }
             case Action.DecTtl() ->
                 out.writeShort(OFPAT_DEC_NW_TTL).writeShort(8).writeZero(4);
+            case Action.SetField set
+            when set.field() == Field.IN_PORT -> {
+                int start = begin(OFPAT_SET_FIELD, out);
+                out.writeInt(NXM_OF_IN_PORT).writeShort((int) set.value());
+                finish(start, out);
+            }
             case Action.SetField(Field field, long high, long value, long maskHigh, long mask) -> {
                 int start = begin(OFPAT_SET_FIELD, out);
                 OxmCodec.encode(new Match.Term(field, high, value, maskHigh, mask), out);
@@ -143,16 +157,23 @@ final class ActionCodec {
         return switch (type) {
             case OFPAT_OUTPUT -> decodeOutput(in);
             case OFPAT_DEC_NW_TTL -> Optional.of(new Action.DecTtl());
-            case OFPAT_SET_FIELD ->
-                OxmCodec.decode(OxmCodec.oxm(in))
-                        .map(term -> new Action.SetField(
-                                term.field(), term.high(), term.value(), term.maskHigh(), term.mask()));
+            case OFPAT_SET_FIELD -> decodeSetField(OxmCodec.oxm(in));
             case OFPAT_COPY_FIELD -> decodeMove(in);
             case OFPAT_GROUP -> Optional.of(new Action.ToGroup(in.readInt()));
             case OFPAT_METER -> Optional.of(new Action.ToMeter(in.readInt()));
             case OFPAT_EXPERIMENTER -> decodeNicira(in);
             default -> Optional.empty();
         };
+    }
+
+    private static Optional<Action> decodeSetField(ByteBuf oxm) {
+        if (oxm.getInt(oxm.readerIndex()) == NXM_OF_IN_PORT) {
+            return Optional.of(new Action.SetField(
+                    Field.IN_PORT, oxm.skipBytes(Integer.BYTES).readUnsignedShort()));
+        }
+        return OxmCodec.decode(oxm)
+                .map(term ->
+                        new Action.SetField(term.field(), term.high(), term.value(), term.maskHigh(), term.mask()));
     }
 
     private static Optional<Action> decodeOutput(ByteBuf in) {
@@ -185,6 +206,7 @@ final class ActionCodec {
             return Optional.empty();
         }
         return switch (in.readUnsignedShort()) {
+            case LearnCodec.NXAST_LEARN -> LearnCodec.decode(in);
             case NXAST_MULTIPATH -> decodeMultipath(in);
             case NXAST_RESUBMIT_TABLE -> decodeResubmit(in);
             case NXAST_CT -> decodeConntrack(in);

@@ -7,7 +7,7 @@ import io.quorumlb.net.MacAddress;
 import java.util.List;
 
 /** An ARP or neighbour discovery frame. */
-public sealed interface AddressFrame permits ArpFrame, NeighbourFrame {
+public sealed interface AddressFrame permits ArpFrame, NeighbourFrame, VipClaim {
     /** Returns the frame without its check sequence. */
     byte[] bytes();
 

@@ -1,9 +1,10 @@
 package io.quorumlb.ovs.packet;
 
-import io.quorumlb.net.MacAddress;
-import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.MacAddress;
 import java.util.Arrays;
+
 /**
  * An ICMP or ICMPv6 echo request in an Ethernet frame. Naming the destination MAC address bypasses neighbour
  * resolution, so the request reaches one particular node, whichever node responds to ARP for the target.

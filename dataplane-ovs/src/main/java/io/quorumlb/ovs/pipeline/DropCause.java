@@ -50,6 +50,7 @@ public enum DropCause {
                     ECHO,
                     ICMP_ERROR,
                     SOLICITATION,
+                    CLAIM,
                     HANDOVER,
                     ASKED_VIP,
                     FINGERPRINT,
@@ -61,7 +62,7 @@ public enum DropCause {
             case MALFORMED -> Optional.of(MALFORMED);
             case TTL -> Optional.of(TTL);
             case NO_MAC -> Optional.of(NO_MAC);
-            case NOT_OURS -> Optional.of(NOT_OURS);
+            case NOT_OURS, YIELD -> Optional.of(NOT_OURS);
             case ICMP -> Optional.of(ICMP);
             case MISS -> Optional.of(ofMiss(Cookie.object(cookie)));
         });
@@ -72,10 +73,12 @@ public enum DropCause {
             if (known.id() == table) {
                 return switch (known) {
                     case INGRESS -> NOT_IP;
+                    case CLAIM_SENDER, CLAIM_REVISION -> NOT_OURS;
                     case SLOT_FUNCTION -> NO_GENERATION;
                     case UN_DNAT -> NO_REPLY;
                     case EGRESS -> NO_SEGMENT;
-                    case LISTENER,
+                    case YIELD,
+                            LISTENER,
                             SLOTS,
                             HANDOVER,
                             MEMBER,

@@ -122,6 +122,13 @@ final class IngressFlows {
         flows.add(PipelineTable.INGRESS, VIP, toVip, COOKIE, Pipeline.goTo(PipelineTable.LISTENER));
     }
 
+    /** Returns true for the flow that passes a VIP's packets to its listeners. */
+    static boolean accepts(Flow flow, IpAddress vip) {
+        return flow.key().table() == PipelineTable.INGRESS.id()
+                && flow.key().priority() == VIP
+                && flow.key().match().terms().contains(Headers.term(Headers.destination(vip.family()), vip));
+    }
+
     static Match icmpToNode(Port port, IpFamily family) {
         return Headers.icmp(family)
                 .with(Field.IN_PORT, port.number())
@@ -154,6 +161,7 @@ final class IngressFlows {
             }
             addVip(port, vip);
         });
+        YieldFlows.add(segment, flows);
         for (IpFamily family : IpFamily.values()) {
             dropFragments(toNode(port, family));
             flows.add(PipelineTable.INGRESS, REPLY, toNode(port, family), COOKIE, Pipeline.goTo(PipelineTable.UN_DNAT));

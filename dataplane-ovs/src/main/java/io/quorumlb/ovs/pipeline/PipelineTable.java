@@ -9,6 +9,12 @@ public enum PipelineTable {
      * Classifies packets by port and destination, responds to ARP and starts the response to neighbour solicitations.
      */
     INGRESS(0),
+    /** Accepts a claim to a VIP only from another node's MAC address. */
+    CLAIM_SENDER(1),
+    /** Accepts a claim only if its ownership revision is higher than this node's. */
+    CLAIM_REVISION(2),
+    /** Stops responding for the claimed VIP. */
+    YIELD(3),
     /** Finds the listener. */
     LISTENER(8),
     /** Hashes addresses, protocol and ports to a slot. */

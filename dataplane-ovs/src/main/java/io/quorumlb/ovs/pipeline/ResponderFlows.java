@@ -35,9 +35,9 @@ final class ResponderFlows {
 
     private static final Meter SOLICITATION_METER = new Meter(0x5157, 100, 100);
 
-    private static final int ARP_REQUEST = 1;
+    static final int ARP_REQUEST = 1;
     private static final int ARP_REPLY = 2;
-    private static final int ND_NEIGHBOR_SOLICIT = 135;
+    static final int ND_NEIGHBOR_SOLICIT = 135;
     private static final int ND_NEIGHBOR_ADVERT = 136;
     private static final int MULTICAST_LISTENER_QUERY = 130;
     private static final int HOP_LIMIT_OF_GROUP_QUERIES = 1;

@@ -53,11 +53,17 @@ public record RetainedFlows(SortedSet<Integer> pools, List<ServedListener> liste
         }
         SortedMap<FlowKey, Flow> retained = new TreeMap<>();
         SortedMap<FlowKey, Flow> choices = new TreeMap<>();
+        // The intent decides which node responds for an owned VIP, even if all its listeners are retained.
+        List<ServedListener> withVipFlows = listeners.stream()
+                .filter(listener -> desired.stream().noneMatch(flow -> IngressFlows.accepts(flow, listener.vip())))
+                .toList();
         for (Flow flow : installed) {
             boolean ofPool = pools.contains(Cookie.pool(flow.cookie()));
             // Without this a deleted listener would keep taking the packets of its port.
             boolean choice = flow.key().table() == PipelineTable.LISTENER.id();
-            if ((ofPool && !choice) || listeners.stream().anyMatch(listener -> serves(flow, listener))) {
+            boolean ofVip = Cookie.pool(flow.cookie()) == 0;
+            if ((ofPool && !choice)
+                    || (ofVip ? withVipFlows : listeners).stream().anyMatch(listener -> serves(flow, listener))) {
                 retained.put(flow.key(), flow);
             } else if (ofPool) {
                 choices.put(flow.key(), flow);

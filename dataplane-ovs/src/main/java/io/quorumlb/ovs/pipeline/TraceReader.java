@@ -103,6 +103,8 @@ public final class TraceReader {
             case ICMP -> "ICMP that is neither an echo request nor an error";
             case ICMP_ERROR -> "an ICMP error, which the controller forwards to the member";
             case SOLICITATION -> "a neighbour solicitation, which the controller responds to";
+            case CLAIM -> "another node's claim to a VIP";
+            case YIELD -> "this node has yielded the VIP to a higher ownership revision";
             case FRAGMENT -> "an IP fragment";
             case MISS -> "no flow in the table matches";
             case INGRESS,

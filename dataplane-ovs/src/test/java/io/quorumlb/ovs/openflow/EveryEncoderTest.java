@@ -77,6 +77,7 @@ class EveryEncoderTest {
         actions.put("InPort", new Action.InPort());
         actions.put("SetField", new Action.SetField(Field.REG1, 7));
         actions.put("SetField masked", new Action.SetField(Field.REG1, 0x7, 0xff));
+        actions.put("SetField in_port", new Action.SetField(Field.IN_PORT, 0));
         actions.put("SetField wide", Action.SetField.wide(Field.XXREG2, 1, 2));
         actions.put("Move", new Action.Move(Field.ETH_SRC, Field.ETH_DST));
         actions.put("Move part", new Action.Move(Field.REG0, 3, Field.XXREG2, 70, 10));
@@ -84,6 +85,10 @@ class EveryEncoderTest {
         actions.put("ToGroup", new Action.ToGroup(0x5155_0007));
         actions.put("ToMeter", new Action.ToMeter(7));
         actions.put("Resubmit", new Action.Resubmit(11));
+        actions.put(
+                "Learn",
+                new Action.Learn(new FlowKey(0, 995, exact(Field.ARP_TPA).with(Field.ARP_OP, 1)), OURS));
+        actions.put("Learn wide", new Action.Learn(new FlowKey(0, 995, exact(Field.ND_TARGET)), OURS));
         actions.put("DecTtl", new Action.DecTtl());
         actions.put("Conntrack", new Action.Conntrack(7, 12));
         actions.put(

@@ -218,6 +218,9 @@ final class Classifier {
                         // The simulation has no controller to receive packets, and no time in which a meter could
                         // overflow.
                     }
+                    case Action.Learn _ -> {
+                        // The switch adds the flow afterwards, and only for a packet that is not merely traced.
+                    }
                     case Action.ConntrackClear _ -> SimulatedConntrack.clear(fields);
                     case Action.Conntrack track -> track(track, fields, i == actions.size() - 1);
                     case Action.ToGroup(int id) -> toGroup(id, fields);

@@ -60,6 +60,7 @@ public final class FlowRules {
                     Action.ToGroup _,
                     Action.Resubmit _,
                     Action.Multipath _,
+                    Action.Learn _,
                     Action.Conntrack _,
                     Action.ConntrackClear _ -> true;
             case Action.Unrecognised unknown ->

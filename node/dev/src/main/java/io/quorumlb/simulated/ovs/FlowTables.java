@@ -20,9 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The flows and groups of a simulated switch, with OpenFlow semantics. */
 final class FlowTables {
@@ -105,8 +109,39 @@ final class FlowTables {
         }
         delta.putGroups().forEach(group -> groups.put(group.id(), group));
         delta.deleteGroups().forEach(groups::remove);
+        Set<Long> orphaned = learnedCookies(flows.values());
+        orphaned.removeAll(learnedCookies(after.values()));
         flows.clear();
         flows.putAll(after);
+        flows.values().removeIf(entry -> orphaned.contains(entry.flow.cookie()));
+    }
+
+    /** Executes the learn actions of a flow that a packet has matched. Returns true if that added a flow. */
+    boolean learn(FlowKey matched) {
+        boolean added = false;
+        for (Action.Learn learn : Stream.ofNullable(flows.get(matched))
+                .flatMap(FlowTables::learnActions)
+                .toList()) {
+            FlowEntry before = flows.put(learn.key(), added(learn.learned(), flows));
+            added |= before == null || !before.flow.equals(learn.learned());
+        }
+        return added;
+    }
+
+    private static Set<Long> learnedCookies(Collection<FlowEntry> entries) {
+        return entries.stream()
+                .flatMap(FlowTables::learnActions)
+                .map(Action.Learn::cookie)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static Stream<Action.Learn> learnActions(FlowEntry entry) {
+        return entry.flow.instructions().stream()
+                .flatMap(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
+                        ? actions.stream()
+                        : Stream.empty())
+                .filter(Action.Learn.class::isInstance)
+                .map(Action.Learn.class::cast);
     }
 
     private boolean exceedsLimit(Collection<FlowKey> keys, int table) {

@@ -6,6 +6,9 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.packet.ArpFrame;
+import io.quorumlb.ovs.packet.NeighbourFrame;
+import io.quorumlb.ovs.packet.VipClaim;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -108,6 +111,20 @@ public final class Packet {
                 .with(Field.ARP_SPA, from)
                 .with(Field.ARP_TPA, target)
                 .with(Field.ARP_SHA, sender.value());
+    }
+
+    /** Returns the packet that carries a claim to a VIP. */
+    public static Packet claim(int inPort, VipClaim claim) {
+        return switch (claim.carrier()) {
+            case ArpFrame arp ->
+                arpRequest(inPort, arp.source(), arp.sender(), arp.target())
+                        .with(Field.ETH_DST, arp.destination().value())
+                        .with(Field.ARP_THA, arp.targetMac().value());
+            case NeighbourFrame it ->
+                solicitation(inPort, it.source(), it.destination(), it.sender(), it.target())
+                        .with(Field.IPV6_DST, it.receiver());
+            case VipClaim nested -> claim(inPort, nested);
+        };
     }
 
     /**

@@ -339,9 +339,13 @@ public final class SimulatedSwitch implements Datapath {
         return version;
     }
 
-    /** Sends a packet through the flows and counts it. */
+    /** Sends a packet through the flows, counts it and executes the learn actions of its last flow. */
     public Verdict forward(Packet packet) {
-        return forward(packet, tables::count, Optional.empty(), _ -> {});
+        Verdict verdict = forward(packet, tables::count, Optional.empty(), _ -> {});
+        if (!verdict.path().isEmpty() && tables.learn(verdict.path().getLast())) {
+            changed();
+        }
+        return verdict;
     }
 
     /** Returns the verdict for a packet without updating counters. */
