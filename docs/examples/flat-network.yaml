@@ -32,7 +32,7 @@ members:
 - {name: db2, pool: db-primary, segment: lan, address: 192.0.2.42:5432}
 listeners:
 # These VIPs lie inside the segment, so one node answers ARP for each.
-- {name: shop, vip: 192.0.2.50, port: 80, pool: shop, maxNewConnectionsPerSecond: 2000}
+- {name: shop, vip: 192.0.2.50, port: 80, pool: shop, connectionRate: 2000}
 - {name: video, vip: 192.0.2.51, port: 443, pool: video}
 - {name: db-write, vip: 192.0.2.52, port: 5432, pool: db-primary}
 - {name: db-read, vip: 192.0.2.52, port: 5433, pool: db-replicas}

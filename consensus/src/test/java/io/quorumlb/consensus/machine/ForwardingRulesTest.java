@@ -77,7 +77,7 @@ class ForwardingRulesTest {
         net.commit(member("a", "far", "198.51.100.21", 80));
         net.assertRejected(setMode("a", NAT), "pool.forwarding", "member 'a/far' must be on the segment's link");
         net.assertRejected(setLan(V4.withRouter(Optional.empty()), V6), "segment.router", "member 'a/far'");
-        net.assertRejected(setLan(V6), "segment.router", "no IPv4 router");
+        net.assertRejected(setLan(V6), "segment.router", "router that leads to member");
         net.assertRejected(
                 Command.setMemberMac("a", "far", Optional.of(MacAddress.parse("02:00:00:00:00:01"))),
                 "member.static_mac",

@@ -13,11 +13,15 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.ReplyKey;
+import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Traffic;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -85,14 +89,24 @@ class InvariantsTest {
             assertTrue(id <= state.lastIds().member());
             assertNotNull(model.pools().get(member.poolId()));
             var segment = model.segments().get(member.segmentId());
-            assertTrue(segment != null && segment.contains(member.key().address()));
-            assertTrue(member.retired() || keys.add(member.key()), "an address and port twice");
+            assertNotNull(segment);
+            if (!member.retired()) {
+                Forwarding mode = model.forwardingOf(member.poolId());
+                IpAddress address = member.key().address();
+                assertTrue(
+                        segment.contains(address)
+                                || (mode == Forwarding.SOURCE_NAT
+                                        && segment.router(address.family()).isPresent()),
+                        "an unreachable member");
+                assertTrue(mode != Forwarding.NAT || keys.add(member.key()), "an address and port in two NAT pools");
+                assertFalse(model.hasVip(address), "a member at a VIP");
+            }
             assertTrue(places.add(List.of(member.poolId(), member.key())), "a place in a base twice");
         });
         model.listeners().forEach((id, listener) -> {
             assertEquals(id, listener.id());
             assertNotNull(model.pools().get(listener.poolId()));
-            assertTrue(model.segments().values().stream().noneMatch(segment -> segment.contains(listener.vip())));
+            checkMode(state, listener);
             listener.fallback()
                     .ifPresent(name -> assertTrue(model.pool(name)
                             .filter(pool -> pool.id() != listener.poolId())
@@ -135,6 +149,30 @@ class InvariantsTest {
                 assertEquals(ramp.ceiling(member.weight()), member.ceiling(), "the ceiling is the ramp's");
             });
         });
+    }
+
+    private static void checkMode(ClusterState state, Listener listener) {
+        Model model = state.model();
+        Forwarding mode = model.forwardingOf(listener.poolId());
+        Optional<Segment> segment = model.segments().values().stream()
+                .filter(candidate -> candidate.contains(listener.vip()))
+                .findFirst();
+        assertEquals(segment, Optional.ofNullable(model.ownedVips().get(listener.vip())));
+        assertTrue(segment.isEmpty() || state.featureLevel() >= 2, "an owned VIP below feature level 2");
+        List<Member> members = new ArrayList<>(model.presentMembersOf(listener.poolId()));
+        model.fallbackOf(listener).ifPresent(fallback -> {
+            assertEquals(mode, fallback.forwarding());
+            members.addAll(model.presentMembersOf(fallback.id()));
+        });
+        Traffic traffic = listener.traffic();
+        boolean possible = switch (mode) {
+            case NAT -> segment.stream().noneMatch(own -> members.stream().anyMatch(it -> it.segmentId() == own.id()));
+            case SOURCE_NAT -> traffic.transport().isPresent();
+            case DIRECT ->
+                members.stream()
+                        .allMatch(it -> traffic.repliesFrom(it.key().port()).equals(traffic.ports()));
+        };
+        assertTrue(possible, () -> "%s with %s and %s".formatted(mode, listener, members));
     }
 
     /** A pool that follows another one has its members, on one port. */

@@ -51,6 +51,7 @@ import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.api.request.LoadBalancerCommands;
 import io.quorumlb.node.api.request.MemberCommands;
+import io.quorumlb.node.api.write.LinkChecks;
 import io.quorumlb.node.api.write.WarnedWrites;
 import io.quorumlb.node.api.write.WriteExecutor;
 import io.quorumlb.node.api.write.WriteMethod;
@@ -58,6 +59,7 @@ import io.quorumlb.node.api.write.WritePlan;
 import io.quorumlb.node.api.write.WriteProposer;
 import io.quorumlb.node.backup.BackupPager;
 import io.quorumlb.node.core.install.HashFingerprint;
+import io.quorumlb.node.core.query.LinkCheck;
 import io.quorumlb.node.core.query.UnhealthyMemberFilter;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
@@ -179,7 +181,9 @@ public final class ControlEndpoint implements BindableService {
     }
 
     private void registerObjects() {
-        write(ControlServiceGrpc.getCreateSegmentMethod(), Commands::of);
+        write(
+                ControlServiceGrpc.getCreateSegmentMethod(),
+                request -> LinkChecks.require(watch.current(), Commands.of(request)));
         read(
                 ControlServiceGrpc.getListSegmentsMethod(),
                 request -> Listings.segments(watch.current(), ListQuery.of(ObjectKind.SEGMENT, request)));
@@ -190,7 +194,7 @@ public final class ControlEndpoint implements BindableService {
                 request -> Listings.pools(watch.current(), ListQuery.of(ObjectKind.POOL, request)));
         planOrDryRun(ControlServiceGrpc.getUpdatePoolMethod(), configPlanner::updatePool);
         write(ControlServiceGrpc.getDeletePoolMethod(), Commands::of);
-        write(ControlServiceGrpc.getCreateListenerMethod(), request -> Commands.of(request, applied()));
+        plan(ControlServiceGrpc.getCreateListenerMethod(), (request, _) -> WarnedWrites.of(request, applied()));
         read(
                 ControlServiceGrpc.getListListenersMethod(),
                 request -> Listings.listeners(watch.current(), ListQuery.of(ObjectKind.LISTENER, request)));
@@ -215,7 +219,7 @@ public final class ControlEndpoint implements BindableService {
     }
 
     private void registerMembers() {
-        write(ControlServiceGrpc.getCreateMemberMethod(), Commands::of);
+        write(ControlServiceGrpc.getCreateMemberMethod(), request -> checkMembers(Commands.of(request)));
         compute(ControlServiceGrpc.getListMembersMethod(), request -> {
             NodeState state = watch.current();
             MonotonicTime now = now();
@@ -356,14 +360,19 @@ public final class ControlEndpoint implements BindableService {
         return backups.first(state, caveat);
     }
 
-    private Command createPool(CreatePoolRequest request) {
+    private Command createPool(CreatePoolRequest request) throws InterruptedException {
         // A new pool has no stored secrets for masks to refer to.
         var _ = ProbeSecrets.resolveMasks(
                 "pool.monitor",
                 request.getPool().getMonitor(),
                 request.getPool().getName(),
                 ClusterState.empty().model());
-        return Commands.of(request);
+        Command command = Commands.of(request);
+        return request.getPool().getFollow().isEmpty() ? command : LinkChecks.require(applied(), command);
+    }
+
+    private Command checkMembers(Command command) throws InterruptedException {
+        return LinkCheck.restrictsMembers(watch.current()) ? LinkChecks.require(applied(), command) : command;
     }
 
     private WritePlan setMonitor(SetHealthMonitorRequest request) throws InterruptedException {

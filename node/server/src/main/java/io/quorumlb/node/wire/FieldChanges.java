@@ -5,9 +5,11 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
+import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.net.SecretHeaders;
 import io.quorumlb.proto.v1.FieldChange;
 import io.quorumlb.proto.v1.HealthMonitor;
+import io.quorumlb.proto.v1.Pool;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -83,6 +85,14 @@ public final class FieldChanges {
     }
 
     private static String text(Message message, FieldDescriptor field, Object value) {
+        if (message instanceof Pool pool
+                && field.getNumber() == Pool.FORWARDING_FIELD_NUMBER
+                && !pool.getName().isEmpty()) {
+            // The default mode is unset on the wire, but a pool never lacks one.
+            return WireEnums.FORWARDING
+                    .fromWire("forwarding", pool.getForwarding())
+                    .label();
+        }
         // For a field without presence, the default value means unset: port 0 is no port.
         boolean set = field.hasPresence()
                 ? message.hasField(field)

@@ -83,7 +83,7 @@ class ErrorHintsTest {
     @Test
     void whatIsTakenNamesItsOwner() {
         refuses(
-                "10.20.0.2:8080 is taken by member 'be1'",
+                "10.20.0.2:8080 is taken by member 'be1': a second pool can have this address and port only with forwarding source_nat or direct",
                 () -> node.api().createMember(SampleRequests.member("be2", "10.20.0.2:8080")));
         refuses(
                 "10.99.0.10 tcp 80 is taken by listener 'www'",

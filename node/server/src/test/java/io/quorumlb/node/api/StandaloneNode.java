@@ -1,5 +1,7 @@
 package io.quorumlb.node.api;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
@@ -58,6 +60,7 @@ import io.quorumlb.proto.v1.TracedPacket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -174,6 +177,13 @@ final class StandaloneNode implements AutoCloseable {
     /** Tells the node who leads now. */
     void hear(Leadership leadership) {
         inbox.deliver(new NodeEvent.LeadershipChanged(leadership));
+    }
+
+    /** Turns its link to segment p2 into one that it shares with its host. */
+    void shareSegment() throws InterruptedException {
+        var shared = new TreeMap<>(Map.of("p2", new Attachment("x-p2", "p2", true)));
+        inbox.deliver(new NodeEvent.AttachmentsChanged(shared));
+        assertTrue(watch.await(state -> state.settings().segments().equals(shared), Duration.ofSeconds(60)));
     }
 
     /** Tells the node what another one says. */

@@ -35,6 +35,7 @@ record ManifestKey(String name, FieldDescriptor field, Syntax syntax, Optional<S
             Map.entry("PoolGuards.panic_percent", "panic"),
             Map.entry("PoolGuards.generation_interval_millis", "minGenerationInterval"),
             Map.entry("Member.static_mac", "mac"),
+            Map.entry("Listener.max_new_connections_per_second", "connectionRate"),
             Map.entry("Listener.load_balancer", "lb"));
 
     /** The values that a key accepts. */

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.node.api.pool.PoolChanges;
+import io.quorumlb.node.api.write.ForwardingWarnings;
 import io.quorumlb.node.api.write.Warnings;
 import io.quorumlb.node.api.write.WritePlan;
 import io.quorumlb.node.wire.RevisionChanges;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A valid command and its simulated result, from which the parts of a response are derived.
@@ -26,9 +28,12 @@ record ConfigChange(PlanContext context, Command command, ClusterState after) {
         return RevisionChanges.between(context.cluster().configuration(), after.configuration());
     }
 
-    /** Returns a message for each serving listener that the change takes out of service. */
+    /** Returns a message for each serving listener that the change takes out of service or disrupts. */
     List<String> warnings() {
-        return Warnings.lostServices(context.cluster(), after);
+        return Stream.concat(
+                        Warnings.lostServices(context.cluster(), after).stream(),
+                        ForwardingWarnings.between(context.state(), after.model()).stream())
+                .toList();
     }
 
     /** Predicts the slot tables of the pools that the changed objects belong to; empty unless this is a dry run. */

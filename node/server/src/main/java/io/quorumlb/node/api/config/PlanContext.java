@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.api.write.LinkChecks;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 
@@ -37,7 +38,7 @@ record PlanContext(NodeState state, Origin origin, boolean dryRun, MonotonicTime
     /**
      * Applies a command to a copy of the state.
      *
-     * @throws io.grpc.StatusRuntimeException if the state machine rejects it, or it does not fit into a Raft log entry
+     * @throws io.grpc.StatusRuntimeException if the state machine rejects it, it cannot work on the nodes' links, or it does not fit into a Raft log entry
      */
     ConfigChange simulate(Command command) {
         var write = new Command.Requested(expecting(cluster().revision()).origin(), command);
@@ -46,6 +47,7 @@ record PlanContext(NodeState state, Origin origin, boolean dryRun, MonotonicTime
         if (result.outcome() instanceof Outcome.Rejected rejection) {
             throw ApiErrors.rejected(rejection);
         }
+        LinkChecks.require(state, command, result.state().model());
         int bytes = EntryCodec.toWire(command).getSerializedSize();
         if (bytes > EntryCodec.ENTRY_BYTES_MAX) {
             throw ApiErrors.rejected(new Outcome.Rejected(

@@ -2,10 +2,14 @@ package io.quorumlb.node.api.write;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.LoadBalancerCommands;
 import io.quorumlb.node.api.request.MemberCommands;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.proto.v1.CreateListenerRequest;
+import io.quorumlb.proto.v1.CreateListenerResponse;
 import io.quorumlb.proto.v1.DeleteListenerRequest;
 import io.quorumlb.proto.v1.DeleteListenerResponse;
 import io.quorumlb.proto.v1.SetLoadBalancerRequest;
@@ -14,10 +18,24 @@ import io.quorumlb.proto.v1.SetMemberCeilingRequest;
 import io.quorumlb.proto.v1.SetMemberCeilingResponse;
 import io.quorumlb.proto.v1.SetMemberWeightRequest;
 import io.quorumlb.proto.v1.SetMemberWeightResponse;
+import java.util.List;
 
 /** Plans the single-object writes whose responses carry {@link Warnings}. */
 public final class WarnedWrites {
     private WarnedWrites() {}
+
+    public static WritePlan of(CreateListenerRequest request, NodeState state) {
+        Command command = Commands.of(request, state);
+        List<String> warnings = ForwardingWarnings.between(
+                state, StateMachine.apply(state.cluster(), command).state().model());
+        return warnings.isEmpty()
+                ? WritePlan.of(command)
+                : WritePlan.of(
+                        command,
+                        CreateListenerResponse.newBuilder()
+                                .addAllWarnings(warnings)
+                                .build());
+    }
 
     public static WritePlan of(DeleteListenerRequest request, ClusterState cluster) {
         Command command = Commands.of(request);

@@ -1,0 +1,72 @@
+package io.quorumlb.node.core.query;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.network.state.InterfaceAddress;
+import io.quorumlb.node.core.report.state.GatewayReport;
+import io.quorumlb.node.core.state.NodeState;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the host that has an address, as far as this node's kernel and the other nodes' reports show. */
+final class KnownHosts {
+    private KnownHosts() {}
+
+    /** Returns the node that has the address on one of its interfaces. */
+    static Optional<NodeId> node(NodeState state, IpAddress address) {
+        if (interfaces(state).anyMatch(link -> link.addresses().contains(address))) {
+            return Optional.of(state.settings().self());
+        }
+        for (Map.Entry<NodeId, IpAddress> node :
+                state.settings().membership().addresses().entrySet()) {
+            if (node.getValue().equals(address)) {
+                return Optional.of(node.getKey());
+            }
+        }
+        for (Map.Entry<NodeId, PeerRecord> node : state.gossip().peers().entrySet()) {
+            if (report(node.getValue())
+                    .anyMatch(report -> report.uplinkAddresses().contains(address)
+                            || report.addresses().containsValue(address))) {
+                return Optional.of(node.getKey());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the MAC address of a neighbour with the address on a link. An entry that points to a node is left over
+     * from a VIP or gateway that the node answered for, and does not count.
+     */
+    static Optional<MacAddress> neighbour(NodeState state, Attachment link, IpAddress address) {
+        return state.network()
+                .view()
+                .map(view -> view.neighbours().get(link.interfaceName()))
+                .map(neighbours -> neighbours.get(address))
+                .filter(mac -> nodeMacs(state).noneMatch(mac::equals));
+    }
+
+    /** Returns a node whose link to the segment is shared with its host. */
+    static Optional<NodeId> sharing(NodeState state, String segment) {
+        Attachment own = state.settings().segments().get(segment);
+        if (own != null && own.shared()) {
+            return Optional.of(state.settings().self());
+        }
+        return Optional.empty();
+    }
+
+    private static Stream<MacAddress> nodeMacs(NodeState state) {
+        return interfaces(state).map(InterfaceAddress::mac);
+    }
+
+    private static Stream<InterfaceAddress> interfaces(NodeState state) {
+        return state.network().view().stream().flatMap(view -> view.interfaces().values().stream());
+    }
+
+    private static Stream<GatewayReport> report(PeerRecord peer) {
+        return peer.report().stream().map(report -> report.gateways());
+    }
+}

@@ -1,0 +1,144 @@
+package io.quorumlb.node.core.query;
+
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.state.NodeState;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.stream.Stream;
+
+/**
+ * Checks a configuration change against what only the nodes know: which links are shared, and which addresses their
+ * hosts and neighbours have. It looks only at what the change adds, so an existing conflict blocks no other write.
+ */
+public final class LinkCheck {
+    private final NodeState state;
+    private final Model before;
+    private final Model after;
+
+    /**
+     * A change that cannot work on the nodes' links.
+     *
+     * @param name the object's name; for a member, qualified by its pool
+     * @param field the field of that object
+     * @param message the reason and the alternative
+     */
+    public record Conflict(ObjectKind kind, String name, String field, String message) {}
+
+    private LinkCheck(NodeState state, Model after) {
+        this.state = state;
+        this.before = state.cluster().model();
+        this.after = after;
+    }
+
+    /** Returns the first conflict in the change from the node's configuration to the given one. */
+    public static Optional<Conflict> conflict(NodeState state, Model after) {
+        var check = new LinkCheck(state, after);
+        return check.checkSegments().or(check::checkModes).or(check::checkNewMembers);
+    }
+
+    /** Returns false if no new member can conflict, so that its creation need not be simulated. */
+    public static boolean restrictsMembers(NodeState state) {
+        Model model = state.cluster().model();
+        return state.settings().segments().keySet().stream()
+                        .anyMatch(segment -> KnownHosts.sharing(state, segment).isPresent())
+                || model.pools().values().stream().anyMatch(pool -> pool.forwarding() == Forwarding.DIRECT);
+    }
+
+    private Optional<Conflict> checkSegments() {
+        return after.segments().changedSince(before.segments()).stream()
+                .flatMap(id -> after.segments().find(id).stream())
+                .filter(segment -> KnownHosts.sharing(state, segment.name()).isPresent())
+                .flatMap(segment -> {
+                    SortedSet<IpAddress> added = segment.allSources();
+                    added.removeAll(before.segment(segment.name())
+                            .map(Segment::allSources)
+                            .orElse(Collections.emptySortedSet()));
+                    return added.stream().flatMap(address -> checkUnused(segment, address).stream());
+                })
+                .findFirst();
+    }
+
+    private Optional<Conflict> checkUnused(Segment segment, IpAddress address) {
+        boolean gateway = segment.nodeWith(address)
+                .filter(node -> segment.gateways(node).contains(address))
+                .isPresent();
+        return KnownHosts.node(state, address)
+                .map(node ->
+                        "%s is in use by node '%s': gateway and source addresses move between nodes, so choose one that no host has"
+                                .formatted(address, node))
+                .or(() -> Optional.ofNullable(state.settings().segments().get(segment.name()))
+                        .flatMap(link -> neighbourConflict(state, link, address)))
+                .map(message -> new Conflict(
+                        ObjectKind.SEGMENT, segment.name(), gateway ? "gateways" : "source_addresses", message));
+    }
+
+    /** Returns a message that starts with the address, if a host on the link had it when the kernel last checked. */
+    static Optional<String> neighbourConflict(NodeState state, Attachment link, IpAddress address) {
+        return KnownHosts.neighbour(state, link, address)
+                .map(mac ->
+                        ("%s is in use by a host (%s) on %s, which would become unreachable; choose an unused address."
+                                        + " If that host has released it, run 'ip neigh del %s dev %s' on node '%s'")
+                                .formatted(
+                                        address,
+                                        mac,
+                                        link.interfaceName(),
+                                        address,
+                                        link.interfaceName(),
+                                        state.settings().self()));
+    }
+
+    private Optional<Conflict> checkModes() {
+        return after.pools().changedSince(before.pools()).stream()
+                .flatMap(id -> after.pools().find(id).stream())
+                .filter(pool -> before.pools()
+                        .find(pool.id())
+                        .filter(old -> old.forwarding() == pool.forwarding())
+                        .isEmpty())
+                .flatMap(pool -> after.presentMembersOf(pool.id()).stream()
+                        .flatMap(member -> checkMember(pool, member).stream())
+                        .map(message -> new Conflict(ObjectKind.POOL, pool.name(), "forwarding", message)))
+                .findFirst();
+    }
+
+    private Optional<Conflict> checkNewMembers() {
+        return after.members().changedSince(before.members()).stream()
+                .filter(id -> !before.members().containsKey(id))
+                .flatMap(id -> after.members().find(id).stream())
+                .flatMap(member -> Stream.ofNullable(after.pools().get(member.poolId()))
+                        .flatMap(pool -> checkMember(pool, member).stream()
+                                .map(message -> new Conflict(
+                                        ObjectKind.MEMBER, pool.name() + "/" + member.name(), "address", message))))
+                .findFirst();
+    }
+
+    private Optional<String> checkMember(Pool pool, Member member) {
+        return switch (pool.forwarding()) {
+            case NAT ->
+                after.segments()
+                        .find(member.segmentId())
+                        .flatMap(segment -> KnownHosts.sharing(state, segment.name())
+                                .map(node ->
+                                        ("pool '%s' has forwarding nat, but member '%s' is in segment '%s', which is a shared link on node '%s',"
+                                                        + " where the switch does not receive the member's replies: give the pool forwarding source_nat or direct")
+                                                .formatted(pool.name(), member.name(), segment.name(), node)));
+            case DIRECT ->
+                KnownHosts.node(state, member.key().address())
+                        .map(node ->
+                                "member '%s/%s' (%s) is node '%s', but a member of a direct pool needs the VIP as a local address and a node must not have it: use forwarding source_nat"
+                                        .formatted(
+                                                pool.name(),
+                                                member.name(),
+                                                member.key().address(),
+                                                node));
+            case SOURCE_NAT -> Optional.empty();
+        };
+    }
+}

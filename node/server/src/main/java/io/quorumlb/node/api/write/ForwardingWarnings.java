@@ -1,0 +1,164 @@
+package io.quorumlb.node.api.write;
+
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.state.NodeState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the changes of forwarding that break connections, or that need a change on the members or in the network. */
+public final class ForwardingWarnings {
+    private static final int LISTED_MAX = 20;
+
+    private final Model before;
+    private final Model after;
+    private final List<String> warnings = new ArrayList<>();
+
+    private ForwardingWarnings(Model before, Model after) {
+        this.before = before;
+        this.after = after;
+    }
+
+    /** Returns one message for each such change between the node's configuration and the given one. */
+    public static List<String> between(NodeState state, Model after) {
+        var found = new ForwardingWarnings(state.cluster().model(), after);
+        if (!state.settings().bgp()) {
+            found.findUnannouncedVips(state.settings().self());
+        }
+        found.findModeChanges();
+        found.findListenerChanges();
+        found.findRemovedSources();
+        int more = found.warnings.size() - LISTED_MAX;
+        return more <= 0
+                ? List.copyOf(found.warnings)
+                : Stream.concat(
+                                found.warnings.stream().limit(LISTED_MAX),
+                                Stream.of("%d more changes of forwarding are not listed".formatted(more)))
+                        .toList();
+    }
+
+    /** Another node may have BGP, or a router a static route, so such a VIP is allowed. */
+    private void findUnannouncedVips(NodeId self) {
+        after.listeners().changedSince(before.listeners()).stream()
+                .flatMap(id -> after.listeners().find(id).stream())
+                .map(Listener::vip)
+                .distinct()
+                .filter(vip -> before.listenersOn(vip).isEmpty()
+                        && after.segmentOf(vip).isEmpty())
+                .forEach(vip -> warnings.add(
+                        "VIP %s is outside every segment, so it needs BGP, but node %s has no 'announce' in node.yaml: choose an unused address inside a segment"
+                                .formatted(vip, self)));
+    }
+
+    private void findModeChanges() {
+        for (int id : after.pools().changedSince(before.pools())) {
+            Pool old = before.pools().get(id);
+            Pool pool = after.pools().get(id);
+            if (old != null && pool != null && old.forwarding() != pool.forwarding() && carriesTraffic(id)) {
+                warnings.add("pool %s changes from forwarding %s to %s, which breaks its established connections; %s"
+                        .formatted(
+                                pool.name(),
+                                old.forwarding().label(),
+                                pool.forwarding().label(),
+                                effectOnMembers(pool)));
+            }
+        }
+    }
+
+    private static String effectOnMembers(Pool pool) {
+        return switch (pool.forwarding()) {
+            case NAT -> "members must route their replies through the segment's gateways";
+            case SOURCE_NAT -> "members will see a node's address instead of the client's";
+            case DIRECT ->
+                "members need the VIPs as local addresses: see 'lbctl pool member-setup %s'".formatted(pool.name());
+        };
+    }
+
+    private void findListenerChanges() {
+        SortedMap<Integer, SortedSet<IpAddress>> addedVips = new TreeMap<>();
+        for (int id : after.listeners().changedSince(before.listeners())) {
+            Listener listener = after.listeners().get(id);
+            if (listener != null) {
+                before.listeners().find(id).ifPresent(old -> findMove(old, listener));
+                Stream.concat(Stream.of(listener.poolId()), after.fallbackOf(listener).map(Pool::id).stream())
+                        .filter(pool -> before.forwardingOf(pool) == Forwarding.DIRECT)
+                        .forEach(pool -> addedVips
+                                .computeIfAbsent(pool, _ -> new TreeSet<>())
+                                .add(listener.vip()));
+            }
+        }
+        addedVips.forEach((id, vips) -> {
+            before.listenersReaching(id).forEach(known -> vips.remove(known.vip()));
+            after.pools()
+                    .find(id)
+                    .filter(pool -> pool.probesVips() && !vips.isEmpty() && carriesTraffic(id))
+                    .ifPresent(pool -> warnings.add(
+                            "pool %s now probes its members at %s too: a member without that address goes down for all listeners of the pool; see 'lbctl pool member-setup %s'"
+                                    .formatted(pool.name(), list(vips), pool.name())));
+        });
+    }
+
+    private void findMove(Listener old, Listener listener) {
+        Forwarding from = before.forwardingOf(old.poolId());
+        after.pools()
+                .find(listener.poolId())
+                .filter(pool -> pool.id() != old.poolId() && pool.forwarding() != from && carriesTraffic(old.poolId()))
+                .ifPresent(pool -> warnings.add(
+                        "listener %s moves from forwarding %s to pool %s with %s, which breaks its established connections; %s"
+                                .formatted(
+                                        listener.name(),
+                                        from.label(),
+                                        pool.name(),
+                                        pool.forwarding().label(),
+                                        effectOnMembers(pool))));
+    }
+
+    private void findRemovedSources() {
+        for (int id : after.segments().changedSince(before.segments())) {
+            Segment old = before.segments().get(id);
+            Segment segment = after.segments().get(id);
+            if (old == null || segment == null) {
+                continue;
+            }
+            SortedSet<IpAddress> removed = old.allSources();
+            removed.removeIf(address -> old.nodeWith(address).equals(segment.nodeWith(address)));
+            sourceNatPoolUsing(old, removed)
+                    .ifPresent(pool -> warnings.add(
+                            "segment %s takes %s from its node, which breaks the source NAT connections that use it, such as those of pool %s"
+                                    .formatted(segment.name(), list(removed), pool.name())));
+        }
+    }
+
+    private Optional<Pool> sourceNatPoolUsing(Segment segment, SortedSet<IpAddress> sources) {
+        return before.pools().values().stream()
+                .filter(pool -> pool.forwarding() == Forwarding.SOURCE_NAT && carriesTraffic(pool.id()))
+                .filter(pool -> before.membersOf(pool.id()).stream()
+                        .anyMatch(member -> member.segmentId() == segment.id()
+                                && sources.stream()
+                                        .anyMatch(source -> source.family()
+                                                == member.key().address().family())))
+                .findFirst();
+    }
+
+    /** A pool without eligible members can still have connections: those of drained members, or while it fails open. */
+    private boolean carriesTraffic(int poolId) {
+        return !before.listenersReaching(poolId).isEmpty()
+                && !before.membersOf(poolId).isEmpty();
+    }
+
+    private static String list(SortedSet<IpAddress> addresses) {
+        return addresses.stream().map(IpAddress::toString).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,40 @@
+package io.quorumlb.node.api.write;
+
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.core.query.LinkCheck;
+import io.quorumlb.node.core.state.NodeState;
+import java.util.Locale;
+
+/** Rejects the writes that {@link LinkCheck} finds impossible, with INVALID_ARGUMENT. */
+public final class LinkChecks {
+    private LinkChecks() {}
+
+    /** Returns the command if it passes. One that the state machine rejects passes, and gets that error from the log. */
+    public static Command require(NodeState state, Command command) {
+        require(
+                state,
+                command,
+                StateMachine.apply(state.cluster(), command).state().model());
+        return command;
+    }
+
+    /**
+     * Checks a command that has already been simulated. The error of a batch names the object, as the state machine's
+     * does.
+     *
+     * @param after the configuration that the command produces
+     */
+    public static void require(NodeState state, Command command, Model after) {
+        LinkCheck.conflict(state, after).ifPresent(conflict -> {
+            String path = "%s[%s]".formatted(conflict.kind().plural(), conflict.name());
+            throw command instanceof Command.Batch
+                    ? ApiErrors.invalid(path + "." + conflict.field(), path + ": " + conflict.message())
+                    : ApiErrors.invalid(
+                            conflict.kind().name().toLowerCase(Locale.ROOT) + "." + conflict.field(),
+                            conflict.message());
+        });
+    }
+}
