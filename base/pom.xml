@@ -7,7 +7,16 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>base</artifactId>
-  <description>Shared foundations: addresses, text, durable files, the backup format and Linux system calls</description>
+  <description>Shared foundations: addresses, text, durable files, the backup format, the CA and Linux system calls</description>
+
+  <dependencies>
+    <dependency>
+      <!-- Only the package 'ca' needs it. A module that uses that package declares it again. -->
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <optional>true</optional>
+    </dependency>
+  </dependencies>
 
   <build>
     <plugins>

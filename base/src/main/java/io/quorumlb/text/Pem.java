@@ -24,7 +24,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Parses PEM certificates and private keys, for the node, the client library and lbctl. Errors never quote the content.
+ * Parses and writes PEM certificates and private keys, for the node, the client library and lbctl. Errors never quote the content.
  */
 public final class Pem {
     /** The size limit for PEM files: four times a typical system CA bundle. */
@@ -34,6 +34,7 @@ public final class Pem {
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN (|RSA |EC )PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END \\1PRIVATE KEY-----");
 
+    private static final int LINE_LENGTH = 64;
     private static final int SEQUENCE = 0x30;
     private static final int OCTET_STRING = 0x04;
     private static final byte CURVE_FIELD = (byte) 0xa0;
@@ -84,7 +85,7 @@ public final class Pem {
 
     /**
      * Returns the first unencrypted private key in a file's content. PKCS #1 (RSA) and SEC1 (EC) keys are wrapped in a
-     * PKCS #8 envelope (RFC 5208) for the JDK, because Bouncy Castle is on the class path of {@code lbctl ca} only.
+     * PKCS #8 envelope (RFC 5208) for the JDK, because Bouncy Castle is on the class path only of commands that sign.
      *
      * @throws GeneralSecurityException with a message that follows the file's name
      */
@@ -116,6 +117,30 @@ public final class Pem {
             }
         }
         throw new GeneralSecurityException("the private key cannot be read as one of " + ALGORITHMS);
+    }
+
+    /** Returns a PEM block with the given label, including the final newline. */
+    public static String text(String label, byte[] content) {
+        return "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
+                .formatted(label, Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(content));
+    }
+
+    /** Returns a private key as an unencrypted PKCS #8 block. */
+    public static String text(PrivateKey key) {
+        return text("PRIVATE KEY", key.getEncoded());
+    }
+
+    /** Returns one block for each certificate. */
+    public static String text(List<X509Certificate> chain) {
+        var text = new StringBuilder();
+        for (X509Certificate certificate : chain) {
+            try {
+                text.append(text("CERTIFICATE", certificate.getEncoded()));
+            } catch (CertificateException e) {
+                throw new IllegalStateException("a decoded certificate must be encodable", e);
+            }
+        }
+        return text.toString();
     }
 
     private static byte[] envelope(byte[] algorithm, byte[] key) {

@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl;
 
+import io.quorumlb.ca.CaException;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -134,6 +135,9 @@ final class Lbctl {
         } catch (CommandFailure failure) {
             failure.lines().forEach(console::printMessage);
             return failure.code().status();
+        } catch (CaException failure) {
+            console.printMessage(String.valueOf(failure.getMessage()));
+            return ExitCode.USAGE.status();
         } catch (RuntimeException bug) {
             console.printMessage("internal error: %s; please report it together with the command line".formatted(bug));
             return ExitCode.UNKNOWN.status();

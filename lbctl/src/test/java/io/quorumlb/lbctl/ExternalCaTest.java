@@ -12,6 +12,7 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.node.peer.PeerAccess;
 import io.quorumlb.node.peer.PeerSettings;
 import io.quorumlb.text.Pem;
+import io.quorumlb.text.Pem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -82,7 +83,7 @@ class ExternalCaTest {
                 GeneralSecurityException.class, () -> Pem.key(Files.readAllBytes(directory.resolve("encrypted.key"))));
         assertTrue(String.valueOf(error.getMessage()).contains("is encrypted"), error::toString);
 
-        String truncated = PemFile.text("EC PRIVATE KEY", new byte[] {0x30, 0x77, 0x02});
+        String truncated = Pem.text("EC PRIVATE KEY", new byte[] {0x30, 0x77, 0x02});
         assertThrows(GeneralSecurityException.class, () -> Pem.key(truncated.getBytes(StandardCharsets.UTF_8)));
     }
 }

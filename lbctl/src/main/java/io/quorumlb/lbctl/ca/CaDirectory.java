@@ -1,24 +1,41 @@
 package io.quorumlb.lbctl.ca;
 
+import io.quorumlb.ca.CaException;
+import io.quorumlb.ca.CertificateAuthority;
 import io.quorumlb.lbctl.file.AtomicFiles.NewFile;
 import io.quorumlb.lbctl.file.AtomicFiles.Readers;
+import io.quorumlb.lbctl.file.InputFile;
 import io.quorumlb.lbctl.file.PemFile;
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.text.Pem;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyPair;
-import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
-import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
-import java.security.spec.ECGenParameterSpec;
+import java.time.Instant;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The directory of a CA, and the format of the files that the ca commands write. */
 record CaDirectory(Path directory) {
     static final String DEFAULT = "quorumlb-ca";
-    static final String OPTION_HELP = "CA directory, containing ca.crt and ca.key. Default: " + DEFAULT + ".";
+    static final String DEFAULT_HELP = "Default: " + DEFAULT + ", or else " + CertificateAuthority.NODE_DIRECTORY + ".";
+    static final String OPTION_HELP = "CA directory, containing ca.crt and ca.key. " + DEFAULT_HELP;
 
-    private static final String CURVE = "secp256r1";
+    /** Returns the given directory, or else the first default directory that holds a CA key. */
+    static Optional<CaDirectory> find(Optional<Path> given) {
+        return given.map(CaDirectory::new).or(() -> Stream.of(DEFAULT, CertificateAuthority.NODE_DIRECTORY)
+                .map(name -> new CaDirectory(Path.of(name)))
+                .filter(candidate -> Files.exists(candidate.key()))
+                .findFirst());
+    }
+
+    /** Like {@link #find}, for a command that needs a CA: reading the result reports a missing one. */
+    static CaDirectory select(Optional<Path> given) {
+        return find(given).orElseGet(() -> new CaDirectory(Path.of(DEFAULT)));
+    }
 
     Path certificate() {
         return directory.resolve("ca.crt");
@@ -28,31 +45,41 @@ record CaDirectory(Path directory) {
         return directory.resolve("ca.key");
     }
 
+    /**
+     * Reads the CA, which may have been created by another tool.
+     *
+     * @throws CommandFailure with the name of the invalid file
+     */
     CertificateAuthority read() {
-        return CertificateAuthority.read(certificate(), key());
+        var file = new InputFile("--ca", certificate().toString());
+        List<X509Certificate> bundle = PemFile.certificates(file);
+        if (bundle.getFirst().getBasicConstraints() < 0) {
+            throw file.invalid("the certificate is not a CA certificate");
+        }
+        var keyFile = new InputFile("--ca", key().toString());
+        try {
+            return CertificateAuthority.of(bundle, PemFile.key(keyFile));
+        } catch (CaException _) {
+            throw keyFile.invalid("the key does not match " + certificate());
+        }
     }
 
-    static KeyPair newKey() {
-        return CertificateAuthority.attempt(() -> {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-            generator.initialize(new ECGenParameterSpec(CURVE));
-            return generator.generateKeyPair();
-        });
+    /** Fails if the CA has expired, because no peer would accept its new certificates. */
+    static void requireNotExpired(CertificateAuthority authority, Instant now) {
+        Instant end = authority.certificate().getNotAfter().toInstant();
+        if (end.isBefore(now)) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "the CA certificate expired at %s; renew its ca.crt with 'lbctl ca renew', then distribute that file to all nodes and clients"
+                            .formatted(end));
+        }
     }
 
     static NewFile file(Path path, List<X509Certificate> chain) {
-        return new NewFile(path, chain.stream().map(CaDirectory::text).collect(Collectors.joining()), Readers.ALL);
+        return new NewFile(path, Pem.text(chain), Readers.ALL);
     }
 
     static NewFile file(Path path, PrivateKey key) {
-        return new NewFile(path, PemFile.text("PRIVATE KEY", key.getEncoded()), Readers.NONE);
-    }
-
-    private static String text(X509Certificate certificate) {
-        try {
-            return PemFile.text("CERTIFICATE", certificate.getEncoded());
-        } catch (CertificateEncodingException e) {
-            throw new IllegalStateException("a decoded certificate must be encodable", e);
-        }
+        return new NewFile(path, Pem.text(key), Readers.NONE);
     }
 }

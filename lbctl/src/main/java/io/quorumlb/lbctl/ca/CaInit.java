@@ -1,5 +1,7 @@
 package io.quorumlb.lbctl.ca;
 
+import io.quorumlb.ca.Validity;
+import io.quorumlb.ca.CertificateAuthority;
 import io.quorumlb.lbctl.file.AtomicFiles;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.run.CommandFailure;
@@ -35,14 +37,14 @@ public final class CaInit implements SessionCommand {
     private Path directory = Path.of(CaDirectory.DEFAULT);
 
     @Option(names = "--name", paramLabel = "NAME", description = "Common name of the CA. Default: quorumlb authority.")
-    private String name = "quorumlb authority";
+    private String name = CertificateAuthority.DEFAULT_NAME;
 
     @Option(
             names = "--days",
             paramLabel = "N",
             converter = CountConverter.Days.class,
             description = "Validity in days, 1..36500. Default: 3650.")
-    private int days = 3650;
+    private int days = Validity.CA_DAYS;
 
     @Override
     public ExitCode run(Session session) {
@@ -53,7 +55,7 @@ public final class CaInit implements SessionCommand {
                             .formatted(name));
         }
         var caDirectory = new CaDirectory(directory);
-        KeyPair pair = CaDirectory.newKey();
+        KeyPair pair = CertificateAuthority.newKey();
         CertificateAuthority ca = CertificateAuthority.createSelfSigned(
                 pair, new X500Principal("CN=" + name), Validity.ofDays(Instant.now(), days));
         AtomicFiles.write(

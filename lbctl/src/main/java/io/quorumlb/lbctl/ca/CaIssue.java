@@ -1,5 +1,12 @@
 package io.quorumlb.lbctl.ca;
 
+import io.quorumlb.ca.CaException;
+import io.quorumlb.ca.SigningRequest;
+import io.quorumlb.ca.Validity;
+import io.quorumlb.ca.Subject;
+import io.quorumlb.ca.CertificateUse;
+import io.quorumlb.ca.CertificateAuthority;
+import io.quorumlb.lbctl.file.PemFile;
 import io.quorumlb.lbctl.file.AtomicFiles;
 import io.quorumlb.lbctl.file.AtomicFiles.NewFile;
 import io.quorumlb.lbctl.file.InputFile;
@@ -39,7 +46,7 @@ public final class CaIssue implements SessionCommand {
     private SubjectOptions subject = new SubjectOptions();
 
     @Option(names = "--ca", paramLabel = "DIR", description = CaDirectory.OPTION_HELP)
-    private Path caDirectory = Path.of(CaDirectory.DEFAULT);
+    private Optional<Path> caDirectory = Optional.empty();
 
     @Option(
             names = "--out",
@@ -52,7 +59,7 @@ public final class CaIssue implements SessionCommand {
             paramLabel = "N",
             converter = CountConverter.Days.class,
             description = "Validity in days, 1..36500, limited by the CA's expiry. Default: 365.")
-    private int days = 365;
+    private int days = Validity.CERTIFICATE_DAYS;
 
     @Option(
             names = "--csr",
@@ -68,19 +75,20 @@ public final class CaIssue implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
         Subject requested = subject.read();
-        CertificateAuthority authority = new CaDirectory(caDirectory).read();
+        CaDirectory ca = CaDirectory.select(caDirectory);
+        CertificateAuthority authority = ca.read();
         Instant now = Instant.now();
-        authority.requireNotExpired(now);
-        Path directory = out.orElseGet(() -> caDirectory.resolve(requested.name()));
+        CaDirectory.requireNotExpired(authority, now);
+        Path directory = out.orElseGet(() -> ca.directory().resolve(requested.name()));
         Path certificate = directory.resolve(requested.use().fileName() + ".crt");
         Path key = directory.resolve(requested.use().fileName() + ".key");
 
         List<NewFile> files = new ArrayList<>();
         PublicKey publicKey;
         if (request.isPresent()) {
-            publicKey = SigningRequest.readPublicKey(new InputFile("--csr", request.get()));
+            publicKey = requestedKey(new InputFile("--csr", request.get()));
         } else {
-            KeyPair pair = CaDirectory.newKey();
+            KeyPair pair = CertificateAuthority.newKey();
             files.add(CaDirectory.file(key, pair.getPrivate()));
             publicKey = pair.getPublic();
         }
@@ -95,6 +103,16 @@ public final class CaIssue implements SessionCommand {
         session.print(view.toStruct(), view);
         session.report(nextStep(requested, directory));
         return ExitCode.SUCCESS;
+    }
+
+    private static PublicKey requestedKey(InputFile file) {
+        String label = SigningRequest.PEM_LABEL;
+        try {
+            return SigningRequest.publicKey(PemFile.block(
+                    file, label, "the file contains no certificate request (-----BEGIN %s-----)".formatted(label)));
+        } catch (CaException e) {
+            throw file.invalid(String.valueOf(e.getMessage()));
+        }
     }
 
     private static String nextStep(Subject requested, Path directory) {

@@ -1,5 +1,9 @@
 package io.quorumlb.lbctl.ca;
 
+import io.quorumlb.ca.CaException;
+import io.quorumlb.ca.Validity;
+import io.quorumlb.ca.CertificateAuthority;
+import java.util.Optional;
 import io.quorumlb.lbctl.file.AtomicFiles;
 import io.quorumlb.lbctl.file.AtomicFiles.NewFile;
 import io.quorumlb.lbctl.file.InputFile;
@@ -36,7 +40,7 @@ public final class CaRenew implements SessionCommand {
     private List<Path> files = new ArrayList<>();
 
     @Option(names = "--ca", paramLabel = "DIR", description = CaDirectory.OPTION_HELP)
-    private Path caDirectory = Path.of(CaDirectory.DEFAULT);
+    private Optional<Path> caDirectory = Optional.empty();
 
     @Option(
             names = "--days",
@@ -47,7 +51,7 @@ public final class CaRenew implements SessionCommand {
 
     @Override
     public ExitCode run(Session session) {
-        CertificateAuthority authority = new CaDirectory(caDirectory).read();
+        CertificateAuthority authority = CaDirectory.select(caDirectory).read();
         Instant now = Instant.now();
         Map<Path, X509Certificate> renewed = new LinkedHashMap<>();
         List<NewFile> written = new ArrayList<>();
@@ -57,10 +61,14 @@ public final class CaRenew implements SessionCommand {
             X509Certificate before = chain.getFirst();
             boolean isCa = before.getBasicConstraints() >= 0;
             if (!isCa) {
-                authority.requireNotExpired(now);
+                CaDirectory.requireNotExpired(authority, now);
             }
-            int validDays = days > 0 ? days : isCa ? 3650 : 365;
-            chain.set(0, authority.renew(input, before, Validity.ofDays(now, validDays)));
+            int validDays = days > 0 ? days : isCa ? Validity.CA_DAYS : Validity.CERTIFICATE_DAYS;
+            try {
+                chain.set(0, authority.renew(before, Validity.ofDays(now, validDays)));
+            } catch (CaException e) {
+                throw input.invalid(e.getMessage() + "; specify another --ca");
+            }
             renewed.put(file, chain.getFirst());
             written.add(CaDirectory.file(file, isCa || chain.size() > 1 ? chain : authority.chain(chain.getFirst())));
         }

@@ -1,5 +1,8 @@
 package io.quorumlb.lbctl.ca;
 
+import io.quorumlb.ca.SigningRequest;
+import io.quorumlb.ca.Subject;
+import io.quorumlb.ca.CertificateAuthority;
 import io.quorumlb.lbctl.file.AtomicFiles;
 import io.quorumlb.lbctl.file.AtomicFiles.NewFile;
 import io.quorumlb.lbctl.file.AtomicFiles.Readers;
@@ -36,7 +39,7 @@ public final class CaRequest implements SessionCommand {
         Path directory = out.orElseGet(() -> Path.of(requested.name()));
         Path request = directory.resolve(requested.use().fileName() + ".csr");
         Path key = directory.resolve(requested.use().fileName() + ".key");
-        KeyPair pair = CaDirectory.newKey();
+        KeyPair pair = CertificateAuthority.newKey();
         AtomicFiles.write(
                 List.of(
                         CaDirectory.file(key, pair.getPrivate()),

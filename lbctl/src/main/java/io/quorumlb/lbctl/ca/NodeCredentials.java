@@ -1,5 +1,9 @@
 package io.quorumlb.lbctl.ca;
 
+import io.quorumlb.ca.Validity;
+import io.quorumlb.ca.Subject;
+import io.quorumlb.ca.CertificateUse;
+import io.quorumlb.ca.CertificateAuthority;
 import io.quorumlb.lbctl.file.AtomicFiles;
 import io.quorumlb.lbctl.file.AtomicFiles.NewFile;
 import io.quorumlb.lbctl.file.InputFile;
@@ -22,25 +26,25 @@ import java.util.Optional;
 public record NodeCredentials(NewFile certificate, NewFile key, NewFile authority) {
     /** Help text of the option that names the CA's directory. */
     public static final String OPTION_HELP =
-            "Directory of the CA that issues the node's certificate and keeps it for 'ca renew'. Default: quorumlb-ca, if it exists.";
-
-    private static final int DAYS = 365;
+            "Directory of the CA that issues the node's certificate and keeps it for 'ca renew'. "
+ + CaDirectory.DEFAULT_HELP;
 
     /**
      * Issues a certificate for a node without writing it. Reuses a saved key for the same node and address, because a
      * host may already have it. If the directory {@code NODE} holds other files, the paths are in {@code NODE@ADDRESS}.
      *
-     * @param caDirectory the CA directory; if it is omitted and the default does not exist, the result is empty
+     * @param caDirectory the CA directory; if it is omitted and no default exists, the result is empty
      */
     public static Optional<NodeCredentials> issue(Optional<Path> caDirectory, String node, String address) {
-        Path ca = caDirectory.orElse(Path.of(CaDirectory.DEFAULT));
-        if (caDirectory.isEmpty() && !Files.exists(ca.resolve("ca.key"))) {
+        Optional<CaDirectory> found = CaDirectory.find(caDirectory);
+        if (found.isEmpty()) {
             return Optional.empty();
         }
+        Path ca = found.get().directory();
         Subject subject = Subject.of(node, CertificateUse.NODE, List.of(address));
-        CertificateAuthority authority = new CaDirectory(ca).read();
+        CertificateAuthority authority = found.get().read();
         Instant now = Instant.now();
-        authority.requireNotExpired(now);
+        CaDirectory.requireNotExpired(authority, now);
         Path directory = ca.resolve(node);
         if (Files.exists(directory) && reusable(directory, subject, authority).isEmpty()) {
             directory = ca.resolve(node + "@" + address);
@@ -49,9 +53,9 @@ public record NodeCredentials(NewFile certificate, NewFile key, NewFile authorit
         Path key = directory.resolve("node.key");
         Optional<X509Certificate> existing = reusable(directory, subject, authority);
         KeyPair pair = existing.map(before -> new KeyPair(before.getPublicKey(), PemFile.key(input(key))))
-                .orElseGet(CaDirectory::newKey);
-        Validity period = Validity.ofDays(now, DAYS);
-        X509Certificate issued = existing.map(before -> authority.renew(input(certificate), before, period))
+                .orElseGet(CertificateAuthority::newKey);
+        Validity period = Validity.ofDays(now, Validity.CERTIFICATE_DAYS);
+        X509Certificate issued = existing.map(before -> authority.renew(before, period))
                 .orElseGet(() -> authority.issue(subject, pair.getPublic(), period));
         return Optional.of(new NodeCredentials(
                 CaDirectory.file(certificate, authority.chain(issued)),

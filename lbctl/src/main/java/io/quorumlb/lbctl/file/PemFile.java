@@ -10,12 +10,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads and writes certificates and keys in PEM format. */
+/** Reads certificates and keys in PEM format. */
 public final class PemFile {
-
-    private static final int LINE_LENGTH = 64;
-    private static final byte[] LINE_END = {'\n'};
-
     private PemFile() {}
 
     /**
@@ -61,11 +57,5 @@ public final class PemFile {
         } catch (IllegalArgumentException _) {
             throw file.invalid("the -----BEGIN %s----- block is not valid Base64".formatted(kind));
         }
-    }
-
-    /** Returns a PEM block with the given label, including the final newline. */
-    public static String text(String kind, byte[] content) {
-        return "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
-                .formatted(kind, Base64.getMimeEncoder(LINE_LENGTH, LINE_END).encodeToString(content));
     }
 }

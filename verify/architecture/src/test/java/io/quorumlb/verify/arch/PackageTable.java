@@ -145,6 +145,7 @@ final class PackageTable {
 
         shell("text");
         shell("backup");
+        shell("ca", "net", "text").with("org.bouncycastle");
         shell("disk");
         shell("consensus.log", "consensus.machine", "consensus.model", "consensus.pool");
         shell(
@@ -349,9 +350,9 @@ final class PackageTable {
             lbctl(commands, "context", "file", "object", "option", "output", "run", "session");
         }
         lbctl("node", "ca", "context", "file", "option", "output", "run", "session");
-        shell("lbctl.ca", "lbctl.file", "lbctl.option", "lbctl.output", "lbctl.run", "lbctl.session", "net")
-                .with(PROTOBUF, "picocli", "org.bouncycastle");
-        shell("lbctl", "lbctl", "text").with("picocli");
+        shell("lbctl.ca", "lbctl.file", "lbctl.option", "lbctl.output", "lbctl.run", "lbctl.session", "ca", "text")
+                .with(PROTOBUF, "picocli");
+        shell("lbctl", "lbctl", "ca", "text").with("picocli");
     }
 
     private PackageTable() {}
@@ -394,7 +395,7 @@ final class PackageTable {
         String[] packages = Arrays.stream(uses).map(used -> "lbctl." + used).toArray(String[]::new);
         shell(
                         "lbctl." + name,
-                        with(packages, new String[] {"text", "backup", "client", "disk", "maglev", "net", "proto.v1"}))
+                        with(packages, new String[] {"text", "backup", "ca", "client", "disk", "maglev", "net", "proto.v1"}))
                 .with(PROTOBUF, "com.google.rpc", GRPC, "picocli", "org.snakeyaml.engine");
     }
 

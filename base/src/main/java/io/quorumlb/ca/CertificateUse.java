@@ -1,10 +1,10 @@
-package io.quorumlb.lbctl.ca;
+package io.quorumlb.ca;
 
 import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** The holder of a certificate: a node, or a client with a role. Nodes read it from the organisational unit. */
-enum CertificateUse {
+public enum CertificateUse {
     NODE("[a-z0-9][a-z0-9-]{0,62}", "a node ID of 1..63 characters from a-z, 0-9 and -, not starting with -"),
     VIEWER,
     OPERATOR,
@@ -25,7 +25,7 @@ enum CertificateUse {
     }
 
     /** Returns the value of {@code --for}. */
-    String optionValue() {
+    public String optionValue() {
         return name().toLowerCase(Locale.ROOT);
     }
 
@@ -34,17 +34,18 @@ enum CertificateUse {
         return UNIT_PREFIX + optionValue();
     }
 
-    boolean allows(String commonName) {
+    /** Returns true if the name is valid for this use. */
+    public boolean allows(String commonName) {
         return name.matcher(commonName).matches();
     }
 
     /** Describes the valid names. */
-    String nameRule() {
+    public String nameRule() {
         return nameRule;
     }
 
     /** Returns the base name of the certificate and key files. */
-    String fileName() {
+    public String fileName() {
         return this == NODE ? "node" : "client";
     }
 }

@@ -1,7 +1,6 @@
-package io.quorumlb.lbctl.ca;
+package io.quorumlb.ca;
 
-import io.quorumlb.lbctl.file.InputFile;
-import io.quorumlb.lbctl.file.PemFile;
+import io.quorumlb.text.Pem;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -16,19 +15,19 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
 /** Reads and creates certificate signing requests (PKCS #10), which keep the private key with its owner. */
-final class SigningRequest {
-    private static final String PEM_LABEL = "CERTIFICATE REQUEST";
+public final class SigningRequest {
+    /** The label of a request's PEM block. */
+    public static final String PEM_LABEL = "CERTIFICATE REQUEST";
 
     private SigningRequest() {}
 
     /**
      * Returns the public key of a request.
      *
-     * @throws io.quorumlb.lbctl.run.CommandFailure if the request is unreadable or its signature is invalid
+     * @param encoded the request in DER
+     * @throws CaException if the request is malformed or its signature is invalid
      */
-    static PublicKey readPublicKey(InputFile file) {
-        byte[] encoded = PemFile.block(
-                file, PEM_LABEL, "the file contains no certificate request (-----BEGIN %s-----)".formatted(PEM_LABEL));
+    public static PublicKey publicKey(byte[] encoded) {
         try {
             var request = new JcaPKCS10CertificationRequest(encoded);
             PublicKey publicKey = request.getPublicKey();
@@ -36,20 +35,20 @@ final class SigningRequest {
                 return publicKey;
             }
         } catch (IOException | GeneralSecurityException | OperatorCreationException | PKCSException e) {
-            throw file.invalid("cannot parse the certificate request: " + e.getMessage());
+            throw new CaException("cannot parse the certificate request: " + e.getMessage());
         }
-        throw file.invalid("the certificate request is not signed by its own key");
+        throw new CaException("the certificate request is not signed by its own key");
     }
 
     /** Returns a PEM request with the subject and all extensions. */
-    static String create(Subject subject, KeyPair pair) {
+    public static String create(Subject subject, KeyPair pair) {
         return CertificateAuthority.attempt(() -> {
             var extensions = new ExtensionsGenerator();
             extensions.addExtension(Extension.extendedKeyUsage, false, CertificateAuthority.purposes(subject.use()));
             if (!subject.hosts().isEmpty()) {
                 extensions.addExtension(Extension.subjectAlternativeName, false, CertificateAuthority.hosts(subject));
             }
-            return PemFile.text(
+            return Pem.text(
                     PEM_LABEL,
                     new JcaPKCS10CertificationRequestBuilder(subject.principal(), pair.getPublic())
                             .addAttribute(PKCSObjectIdentifiers.pkcs_9_at_extensionRequest, extensions.generate())

@@ -1,12 +1,9 @@
-package io.quorumlb.lbctl.ca;
+package io.quorumlb.ca;
 
-import io.quorumlb.lbctl.file.InputFile;
-import io.quorumlb.lbctl.file.PemFile;
-import io.quorumlb.lbctl.run.CommandFailure;
-import io.quorumlb.lbctl.run.ExitCode;
+import java.security.KeyPairGenerator;
+import java.security.spec.ECGenParameterSpec;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PrivateKey;
@@ -42,7 +39,14 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** A CA: its certificate and private key. */
-final class CertificateAuthority {
+public final class CertificateAuthority {
+    /** The directory in which {@code lbnode init} keeps the CA, on the first host of a cluster. */
+    public static final String NODE_DIRECTORY = "/etc/quorumlb/ca";
+
+    /** The default common name of a CA. */
+    public static final String DEFAULT_NAME = "quorumlb authority";
+
+    private static final String CURVE = "secp256r1";
     private static final int SERIAL_BITS = 127;
     private static final List<ASN1ObjectIdentifier> ISSUER_EXTENSIONS =
             List.of(Extension.authorityKeyIdentifier, Extension.subjectKeyIdentifier);
@@ -60,7 +64,7 @@ final class CertificateAuthority {
     }
 
     /** Creates a self-signed CA. */
-    static CertificateAuthority createSelfSigned(KeyPair pair, X500Principal name, Validity period) {
+    public static CertificateAuthority createSelfSigned(KeyPair pair, X500Principal name, Validity period) {
         return attempt(() -> {
             var builder = new JcaX509v3CertificateBuilder(
                     name, serial(), Date.from(period.from()), Date.from(period.until()), name, pair.getPublic());
@@ -75,23 +79,26 @@ final class CertificateAuthority {
     }
 
     /**
-     * Reads a CA, which may have been created by another tool.
+     * Returns the CA with these certificates and this key, which another tool may have created.
      *
-     * @throws CommandFailure with the name of the invalid file
+     * @param bundle the CA's own certificate, followed by any issuers
+     * @throws CaException if the key does not belong to the first certificate
      */
-    static CertificateAuthority read(Path certificate, Path key) {
-        var file = new InputFile("--ca", certificate.toString());
-        List<X509Certificate> bundle = PemFile.certificates(file);
-        X509Certificate own = bundle.getFirst();
-        if (own.getBasicConstraints() < 0) {
-            throw file.invalid("the certificate is not a CA certificate");
-        }
-        var keyFile = new InputFile("--ca", key.toString());
-        var authority = new CertificateAuthority(bundle, PemFile.key(keyFile));
+    public static CertificateAuthority of(List<X509Certificate> bundle, PrivateKey key) {
+        var authority = new CertificateAuthority(bundle, key);
         if (!authority.keyMatchesCertificate()) {
-            throw keyFile.invalid("the key does not match " + certificate);
+            throw new CaException("the key does not match the certificate");
         }
         return authority;
+    }
+
+    /** Generates a P-256 key. */
+    public static KeyPair newKey() {
+        return attempt(() -> {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec(CURVE));
+            return generator.generateKeyPair();
+        });
     }
 
     private boolean keyMatchesCertificate() {
@@ -111,16 +118,16 @@ final class CertificateAuthority {
         });
     }
 
-    X509Certificate certificate() {
+    public X509Certificate certificate() {
         return certificate;
     }
 
-    PrivateKey key() {
+    public PrivateKey key() {
         return key;
     }
 
     /** Returns a certificate that this CA has signed, followed by the intermediate CAs above it, without the root. */
-    List<X509Certificate> chain(X509Certificate leaf) {
+    public List<X509Certificate> chain(X509Certificate leaf) {
         List<X509Certificate> chain = new ArrayList<>(List.of(leaf));
         while (true) {
             Optional<X509Certificate> issuer = bundle.stream()
@@ -133,7 +140,8 @@ final class CertificateAuthority {
         }
     }
 
-    static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {
+    /** Returns true if the issuer's key has signed the certificate. */
+    public static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {
         try {
             certificate.verify(issuer.getPublicKey());
             return true;
@@ -143,26 +151,15 @@ final class CertificateAuthority {
     }
 
     /** Returns true if a certificate lists every host name and address of the subject. */
-    static boolean covers(X509Certificate certificate, Subject subject) {
+    public static boolean covers(X509Certificate certificate, Subject subject) {
         GeneralNames listed = attempt(() -> GeneralNames.fromExtensions(
                 new JcaX509CertificateHolder(certificate).getExtensions(), Extension.subjectAlternativeName));
         return listed != null
                 && List.of(listed.getNames()).containsAll(List.of(hosts(subject).getNames()));
     }
 
-    /** Fails if the CA has expired, because no peer would accept its new certificates. */
-    void requireNotExpired(Instant now) {
-        Instant end = certificate.getNotAfter().toInstant();
-        if (end.isBefore(now)) {
-            throw new CommandFailure(
-                    ExitCode.FAILURE,
-                    "the CA certificate expired at %s; renew its ca.crt with 'lbctl ca renew', then distribute that file to all nodes and clients"
-                            .formatted(end));
-        }
-    }
-
     /** Issues a certificate for a public key. It expires no later than the CA. */
-    X509Certificate issue(Subject subject, PublicKey publicKey, Validity period) {
+    public X509Certificate issue(Subject subject, PublicKey publicKey, Validity period) {
         return attempt(() -> {
             X509v3CertificateBuilder builder = builder(subject.principal(), publicKey, period);
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
@@ -178,14 +175,12 @@ final class CertificateAuthority {
     /**
      * Reissues a certificate with the same subject, key and extensions for a new validity period.
      *
-     * @throws CommandFailure if this CA did not sign the certificate
+     * @throws CaException if this CA did not sign the certificate
      */
-    X509Certificate renew(InputFile file, X509Certificate before, Validity period) {
+    public X509Certificate renew(X509Certificate before, Validity period) {
         boolean isCaCertificate = before.getPublicKey().equals(certificate.getPublicKey());
-        try {
-            before.verify(certificate.getPublicKey());
-        } catch (GeneralSecurityException _) {
-            throw file.invalid("the certificate is signed by %s, not by this CA (%s); specify another --ca"
+        if (!isSignedBy(before, certificate)) {
+            throw new CaException("the certificate is signed by %s, not by this CA (%s)"
                     .formatted(
                             before.getIssuerX500Principal().getName(),
                             certificate.getSubjectX500Principal().getName()));
@@ -276,7 +271,7 @@ final class CertificateAuthority {
         try {
             return operation.run();
         } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
-            throw new CommandFailure(ExitCode.USAGE, "signing failed: " + e.getMessage());
+            throw new CaException("signing failed: " + e.getMessage());
         }
     }
 }

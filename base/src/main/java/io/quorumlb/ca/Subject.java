@@ -1,7 +1,5 @@
-package io.quorumlb.lbctl.ca;
+package io.quorumlb.ca;
 
-import io.quorumlb.lbctl.run.CommandFailure;
-import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.net.IpAddress;
 import java.util.List;
 import java.util.TreeSet;
@@ -14,7 +12,7 @@ import javax.security.auth.x500.X500Principal;
  * @param name a node ID or a client name
  * @param hosts the sorted addresses and host names of a node; empty for a client
  */
-record Subject(String name, CertificateUse use, List<String> hosts) {
+public record Subject(String name, CertificateUse use, List<String> hosts) {
     private static final Pattern HOST = Pattern.compile(
             "(?=.{1,253}$)([A-Za-z0-9_]([A-Za-z0-9_-]*[A-Za-z0-9])?\\.)*[A-Za-z]([A-Za-z0-9-]*[A-Za-z0-9])?");
     private static final List<String> LOOPBACK_HOSTS = List.of("localhost", "127.0.0.1", "::1");
@@ -22,19 +20,17 @@ record Subject(String name, CertificateUse use, List<String> hosts) {
     /**
      * Creates a subject. A node's hosts always include its ID and the loopback names.
      *
-     * @throws CommandFailure with the invalid argument
+     * @throws CaException with the invalid argument
      */
-    static Subject of(String name, CertificateUse use, List<String> addresses) {
+    public static Subject of(String name, CertificateUse use, List<String> addresses) {
         if (!use.allows(name)) {
-            throw new CommandFailure(
-                    ExitCode.USAGE,
+            throw new CaException(
                     "NAME '%s' is not valid with --for %s; expected %s"
                             .formatted(name, use.optionValue(), use.nameRule()));
         }
         if (use != CertificateUse.NODE) {
             if (!addresses.isEmpty()) {
-                throw new CommandFailure(
-                        ExitCode.USAGE, "--address applies only to nodes; omit it with --for " + use.optionValue());
+                throw new CaException( "--address applies only to nodes; omit it with --for " + use.optionValue());
             }
             return new Subject(name, use, List.of());
         }
@@ -51,8 +47,7 @@ record Subject(String name, CertificateUse use, List<String> hosts) {
         try {
             return IpAddress.parse(text).toString();
         } catch (IllegalArgumentException _) {
-            throw new CommandFailure(
-                    ExitCode.USAGE,
+            throw new CaException(
                     "--address '%s' is neither an IP address nor a host name, for example 192.0.2.11 or lb1.example.org"
                             .formatted(text));
         }
@@ -63,7 +58,7 @@ record Subject(String name, CertificateUse use, List<String> hosts) {
     }
 
     /** Returns the distinguished name. */
-    X500Principal principal() {
+    public X500Principal principal() {
         return new X500Principal("CN=%s, OU=%s".formatted(name, use.unit()));
     }
 }

@@ -1,4 +1,4 @@
-package io.quorumlb.lbctl.ca;
+package io.quorumlb.ca;
 
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -6,12 +6,18 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /** The validity period of a certificate. */
-record Validity(Instant from, Instant until) {
+public record Validity(Instant from, Instant until) {
+    /** The default validity of a node or client certificate. */
+    public static final int CERTIFICATE_DAYS = 365;
+
+    /** The default validity of a CA. */
+    public static final int CA_DAYS = 3650;
+
     /** Certificates are backdated, so that a host with a slow clock accepts them too. */
     private static final Duration CLOCK_SKEW = Duration.ofHours(1);
 
     /** Returns a period of the given number of days, starting now. */
-    static Validity ofDays(Instant now, int days) {
+    public static Validity ofDays(Instant now, int days) {
         Instant second = now.truncatedTo(ChronoUnit.SECONDS);
         return new Validity(second.minus(CLOCK_SKEW), second.plus(Duration.ofDays(days)));
     }
