@@ -35,7 +35,21 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <excludeGroupIds>org.bouncycastle</excludeGroupIds>
               <outputDirectory>${project.build.directory}/lbnode/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The launcher adds these to the class path only for 'lbnode init'. -->
+            <id>certificate-libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeGroupIds>org.bouncycastle</includeGroupIds>
+              <outputDirectory>${project.build.directory}/lbnode/lib/ca</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -56,6 +56,11 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
+      <!-- Signs certificates for 'lbnode init'. -->
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
     </dependency>

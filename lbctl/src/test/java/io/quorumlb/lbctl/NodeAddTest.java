@@ -1,5 +1,8 @@
 package io.quorumlb.lbctl;
 
+import io.quorumlb.proto.v1.ListSegmentsResponse;
+import io.quorumlb.proto.v1.Segment;
+import io.quorumlb.proto.v1.Gateway;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -51,6 +54,7 @@ class NodeAddTest {
                 .build();
         node.answers("ListNodes", before)
                 .answers("ListNodes", awaited)
+                .answers("ListSegments", ListSegmentsResponse.getDefaultInstance())
                 .answers("AddNode", AddNodeResponse.getDefaultInstance())
                 .answers(
                         "GetClusterStatus",
@@ -89,6 +93,34 @@ class NodeAddTest {
                 node.requests().stream()
                         .filter(AddNodeRequest.class::isInstance)
                         .count());
+    }
+
+    @Test
+    void nodeInsideASegmentJoinsWithoutInterfaceOptions() throws Exception {
+        Path ca = directory.resolve("ca");
+        CommandResult.line("ca init --ca " + ca).endsWith(ExitCode.SUCCESS);
+        Segment lan = Segment.newBuilder()
+                .setName("lan")
+                .setPrefix("192.0.2.0/24")
+                .addGateways(Gateway.newBuilder().setNode("n3").setAddress("192.0.2.16"))
+                .build();
+        node.answers("ListNodes", ListNodesResponse.newBuilder().addNodes(N1).build())
+                .answers("ListSegments", ListSegmentsResponse.newBuilder().addSegments(lan).build())
+                .answers("AddNode", AddNodeResponse.getDefaultInstance())
+                .answers("ReplaceNode", ReplaceNodeResponse.getDefaultInstance())
+                .answers("GetClusterStatus", GetClusterStatusResponse.getDefaultInstance())
+                .answers("OfferJoin", OfferJoinResponse.newBuilder().setNode("n1").build());
+
+        CommandResult added = CommandResult.at(node, "node add n4 --address 192.0.2.17 --ca " + ca).endsWith(ExitCode.SUCCESS);
+        Matcher command = Pattern.compile("lbnode join 192.0.2.11/(\\S+) --unused ADDRESS\n").matcher(added.err());
+        assertTrue(command.find(), added::toString);
+        var request = (OfferJoinRequest) node.requests().getLast();
+        assertEquals("192.0.2.17", request.getAddress());
+        byte[] offer = new JoinToken(command.group(1)).decrypt(request.getLocked().toByteArray());
+        assertEquals(lan, JoinOffer.parseFrom(offer).getSegment());
+
+        CommandResult replaced = CommandResult.at(node, "node replace n3 --address 192.0.2.13 --ca " + ca).endsWith(ExitCode.SUCCESS);
+        assertTrue(Pattern.compile("lbnode join \\S+\n").matcher(replaced.err()).find(), replaced::toString);
     }
 
     /** Opens what was offered last with the token that was said. */

@@ -1,5 +1,10 @@
 package io.quorumlb.lbctl.node;
 
+import io.quorumlb.ca.CertificateAuthority;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.InterfacePrefix;
+import io.quorumlb.proto.v1.Segment;
+import io.quorumlb.proto.v1.ListSegmentsRequest;
 import com.google.protobuf.ByteString;
 import io.quorumlb.lbctl.ca.NodeCredentials;
 import io.quorumlb.lbctl.run.CommandFailure;
@@ -22,6 +27,7 @@ final class JoinInvitation {
     private static final String NETWORK_OPTIONS =
             "--uplink INTERFACE=ADDRESS/LENGTH --segment NAME=INTERFACE=ADDRESS/LENGTH";
 
+    private static final int PAGE_SIZE_MAX = 5000;
     private static final int DEFAULT_PORT = 7403;
 
     private final Session session;
@@ -30,12 +36,19 @@ final class JoinInvitation {
         this.session = session;
     }
 
-    void print(String node, Optional<NodeCredentials> credentials) {
-        invite(node, credentials);
+    void print(String node, String address, Optional<NodeCredentials> credentials) {
+        invite(node, address, credentials);
         session.report("or, on a host that was node %s before: run 'lbnode reset' and start the node".formatted(node));
     }
 
-    private void invite(String node, Optional<NodeCredentials> credentials) {
+    private void invite(String node, String address, Optional<NodeCredentials> credentials) {
+        Optional<Segment> shared = segmentOf(address);
+        if (credentials.isEmpty() && shared.isPresent()) {
+            session.report(
+                    "next: repeat this command as root on the host that has the CA (in %s on the cluster's first host), to get the node's certificate and its join command"
+                            .formatted(CertificateAuthority.NODE_DIRECTORY));
+            return;
+        }
         if (credentials.isEmpty()) {
             session.report(
                     "next: run 'lbctl ca issue %1$s --for node' on the host with the CA directory; then run 'lbnode init' with all nodes on the new host and start the node"
@@ -56,16 +69,17 @@ final class JoinInvitation {
                 .addAllNodes(nodes.getNodesList())
                 .setCertificate(credentials.get().certificate().text())
                 .setKey(credentials.get().key().text())
-                .setAuthority(credentials.get().authority().text())
-                .build();
+                .setAuthority(credentials.get().authority().text());
+        shared.ifPresent(offer::setSegment);
         JoinToken token = JoinToken.generate();
         var request = OfferJoinRequest.newBuilder()
                 .setName(token.name())
                 .setNode(node)
-                .setLocked(ByteString.copyFrom(token.encrypt(offer.toByteArray())))
+                .setAddress(shared.isPresent() ? address : "")
+                .setLocked(ByteString.copyFrom(token.encrypt(offer.build().toByteArray())))
                 .build();
         OfferJoinResponse stored = session.read(PagedList.single(stub -> stub.offerJoin(request)));
-        String address = nodes.getNodesList().stream()
+        String server = nodes.getNodesList().stream()
                 .filter(candidate -> candidate.getId().equals(stored.getNode()))
                 .map(ClusterNode::getAddress)
                 .findFirst()
@@ -73,7 +87,27 @@ final class JoinInvitation {
                         ExitCode.UNKNOWN,
                         "the responding node %s is not a member of the cluster".formatted(stored.getNode())));
         String port = stored.getPort() == 0 || stored.getPort() == DEFAULT_PORT ? "" : ":" + stored.getPort();
-        session.report("next, run on the new host within %d minutes: lbnode join %s/%s %s"
-                .formatted(TimeUnit.SECONDS.toMinutes(stored.getSeconds()), address + port, token, NETWORK_OPTIONS));
+        session.report("next, run on the new host within %d minutes: lbnode join %s/%s%s"
+                .formatted(TimeUnit.SECONDS.toMinutes(stored.getSeconds()), server + port, token, options(node, shared)));
+    }
+
+    /** Returns the segment that contains a node's address. Only a shared interface can carry both. */
+    private Optional<Segment> segmentOf(String address) {
+        IpAddress own = IpAddress.parse(address);
+        return session.read(PagedList.single(stub -> stub.listSegments(ListSegmentsRequest.newBuilder().setPageSize(PAGE_SIZE_MAX).build()))).getSegmentsList().stream()
+                .filter(segment -> !segment.getPrefix().isEmpty()
+                        && InterfacePrefix.parse(segment.getPrefix()).contains(own))
+                .findFirst();
+    }
+
+    /** Returns the options that the operator must fill in. */
+    private static String options(String node, Optional<Segment> shared) {
+        if (shared.isEmpty()) {
+            return " " + NETWORK_OPTIONS;
+        }
+        if (shared.get().getGatewaysList().stream().anyMatch(gateway -> gateway.getNode().equals(node))) {
+            return "";
+        }
+        return shared.get().getPrefix6().isEmpty() ? " --unused ADDRESS" : " --unused ADDRESS,ADDRESS6";
     }
 }

@@ -64,7 +64,7 @@ public final class NodeAdd implements SessionCommand {
                         (AddNodeResponse _, Page page) ->
                                 page.line(isWaitingToJoin(before) ? alreadyAdded() : added())));
         if (done == ExitCode.SUCCESS) {
-            new JoinInvitation(session).print(node, credentials);
+            new JoinInvitation(session).print(node, address, credentials);
         }
         return done;
     }

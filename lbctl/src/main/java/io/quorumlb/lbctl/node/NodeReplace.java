@@ -46,7 +46,7 @@ public final class NodeReplace implements SessionCommand {
                         "node %s re-added; it becomes a voter once it has caught up and verified every slot table"
                                 .formatted(node)));
         if (done == ExitCode.SUCCESS && !address.isEmpty()) {
-            new JoinInvitation(session).print(node, credentials);
+            new JoinInvitation(session).print(node, address, credentials);
         }
         return done;
     }

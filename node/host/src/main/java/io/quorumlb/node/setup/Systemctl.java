@@ -1,16 +1,18 @@
 package io.quorumlb.node.setup;
 
+import java.util.List;
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Runs {@code systemctl}, for {@code lbnode setup}. A running controller starts no processes.
+ * Runs {@code systemctl}, for {@code lbnode setup}, {@code init} and {@code join}. A running controller starts no processes.
  *
  * @param program the executable, looked up on the PATH
  */
-record Systemctl(String program) {
-    static final Systemctl SYSTEM = new Systemctl("systemctl");
+public record Systemctl(String program) {
+    public static final Systemctl SYSTEM = new Systemctl("systemctl");
 
     /**
      * Queues a reload of the unit, without waiting for it to finish. systemctl has its own timeout.
@@ -18,7 +20,23 @@ record Systemctl(String program) {
      * @throws IOException if systemctl cannot be started or fails; the message has its output
      */
     void reload(String unit) throws IOException {
-        Process process = new ProcessBuilder(program, "--no-block", "--no-ask-password", "reload", unit)
+        run(List.of("--no-block", "reload", unit));
+    }
+
+    /**
+     * Enables the units for the next boot, and starts those that do not run.
+     *
+     * @throws IOException as for {@link #reload}
+     */
+    public void enableAndStart(List<String> units) throws IOException {
+        // 'enable --now' would not report a unit that fails to start.
+        for (String verb : List.of("enable", "start")) {
+            run(Stream.concat(Stream.of(verb), units.stream()).toList());
+        }
+    }
+
+    private void run(List<String> arguments) throws IOException {
+        Process process = new ProcessBuilder(Stream.concat(Stream.of(program, "--no-ask-password"), arguments.stream()).toList())
                 .redirectErrorStream(true)
                 .start();
         try (InputStream output = process.getInputStream()) {

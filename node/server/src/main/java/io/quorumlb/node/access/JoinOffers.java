@@ -1,5 +1,8 @@
 package io.quorumlb.node.access;
 
+import io.quorumlb.net.Ipv4Address;
+import java.util.NoSuchElementException;
+import java.util.Objects;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.quorumlb.consensus.model.ClusterNode;
@@ -21,7 +24,7 @@ import java.util.stream.Collectors;
 
 /**
  * Encrypted credentials for hosts that are about to join. An offer is served once. It expires after {@link #LIFETIME},
- * or when its node joins, is removed or is replaced. Thread-safe.
+ * or when its node joins, is removed or is replaced. Offers for different hosts may share a name, and thus a token. Thread-safe.
  */
 public final class JoinOffers {
     /** The lifetime of an offer. */
@@ -32,16 +35,23 @@ public final class JoinOffers {
     private static final int NAME_LENGTH = 32;
 
     private final LongSupplier nanoTime;
-    private final SequencedMap<String, Offer> offers = new LinkedHashMap<>();
+    private final SequencedMap<Key, Offer> offers = new LinkedHashMap<>();
     private Supplier<Map<NodeId, ClusterNode>> nodes = Map::of;
     private int port;
     private Consumer<AuditRecord> audit = _ -> {};
 
     /**
-     * The offer is valid while all of {@code awaited} are committed unchanged. {@code locked} is empty once the offer
-     * has been served.
+     * The offer is valid while all of {@code awaited} are committed unchanged. {@code encrypted} is empty once the offer
+     * has been served or has expired.
      */
-    private record Offer(long since, List<ClusterNode> awaited, ByteString encrypted) {}
+    private record Offer(long since, List<ClusterNode> awaited, ByteString encrypted) {
+        Offer spent() {
+            return new Offer(since, awaited, ByteString.EMPTY);
+        }
+    }
+
+    /** {@code host} is the address of the host that may fetch the offer; empty for any host. */
+    private record Key(String name, String host) {}
 
     /** Creates an empty store with a monotonic clock in nanoseconds. */
     public JoinOffers(LongSupplier nanoTime) {
@@ -77,10 +87,11 @@ public final class JoinOffers {
             throw new IllegalArgumentException(
                     "locked has %d bytes, expected 1..%d".formatted(encrypted.size(), BYTES_MAX));
         }
+        String host = request.getAddress().isEmpty() ? "" : Ipv4Address.parse(request.getAddress()).toString();
         var offer = new Offer(nanoTime.getAsLong(), awaited(request.getNode()), encrypted);
         expire();
         // A retried call must not revive an offer that was served.
-        offers.putIfAbsent(name, offer);
+        offers.putIfAbsent(new Key(name, host), offer);
         while (offers.size() > COUNT_MAX) {
             offers.pollFirstEntry();
         }
@@ -106,26 +117,47 @@ public final class JoinOffers {
     }
 
     /**
-     * Returns an offer and invalidates it; empty if it is unknown or no longer valid.
+     * Returns an offer and invalidates it. A request from the wrong host leaves the offer valid.
      *
-     * @param address the client's address, for the audit
+     * @param client the client's address, for the audit
+     * @param hosts the addresses that the client reports to have, separated by commas. They catch an operator's
+     *     mistake; only the token protects the offer
+     * @throws NoSuchElementException with the reason why there is no valid offer
      */
-    public synchronized Optional<byte[]> take(String name, String address) {
+    public synchronized byte[] take(String name, String client, String hosts) {
         expire();
-        Offer offer = offers.get(name);
-        if (offer == null) {
-            return Optional.empty();
+        List<Key> named =
+                offers.keySet().stream().filter(key -> key.name().equals(name)).toList();
+        if (named.isEmpty()) {
+            throw new NoSuchElementException(
+                    "the join token is unknown: it is mistyped or for another node, or this node has restarted since");
         }
-        boolean current = nodes.get().values().containsAll(offer.awaited());
-        String error = offer.encrypted().isEmpty()
-                ? "the join token was already used"
-                : current ? "" : "the node has joined, or was removed or replaced";
-        offers.put(name, new Offer(offer.since(), offer.awaited(), ByteString.EMPTY));
+        Optional<Key> key = named.stream()
+                .filter(it -> it.host().isEmpty() || List.of(hosts.split(",")).contains(it.host()))
+                .findFirst();
+        Offer offer = Objects.requireNonNull(offers.get(key.orElse(named.getFirst())));
+        String error = key.isPresent()
+                ? invalidReason(offer)
+                : "the join token is for another host: run the command on "
+                        + named.stream().map(Key::host).collect(Collectors.joining(" or "));
+        key.ifPresent(it -> offers.put(it, offer.spent()));
         audit.accept(record("FetchJoinOffer", offer, error.isEmpty() ? Status.Code.OK : Status.Code.NOT_FOUND)
-                .setAddress(address)
+                .setAddress(client)
                 .setMessage(error)
                 .build());
-        return error.isEmpty() ? Optional.of(offer.encrypted().toByteArray()) : Optional.empty();
+        if (!error.isEmpty()) {
+            throw new NoSuchElementException(error);
+        }
+        return offer.encrypted().toByteArray();
+    }
+
+    private String invalidReason(Offer offer) {
+        if (offer.encrypted().isEmpty()) {
+            return isExpired(offer) ? "the join token has expired" : "the join token was already used";
+        }
+        return nodes.get().values().containsAll(offer.awaited())
+                ? ""
+                : "the node has joined, or was removed or replaced";
     }
 
     private AuditRecord.Builder record(String method, Offer offer, Status.Code status) {
@@ -137,6 +169,10 @@ public final class JoinOffers {
     }
 
     private void expire() {
-        offers.values().removeIf(offer -> nanoTime.getAsLong() - offer.since() > LIFETIME.toNanos());
+        offers.replaceAll((_, offer) -> isExpired(offer) ? offer.spent() : offer);
+    }
+
+    private boolean isExpired(Offer offer) {
+        return nanoTime.getAsLong() - offer.since() > LIFETIME.toNanos();
     }
 }

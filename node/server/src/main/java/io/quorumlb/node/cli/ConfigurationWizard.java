@@ -1,5 +1,6 @@
 package io.quorumlb.node.cli;
 
+import io.quorumlb.node.config.ConfigurationTemplate;
 import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.node.config.ConfigurationException;
 import io.quorumlb.node.config.ConfigurationFile;
@@ -27,6 +28,8 @@ import java.util.regex.Pattern;
  */
 final class ConfigurationWizard {
 
+    private static final String FLAT_HINT =
+            "For hosts with one interface and no BGP, run instead: lbnode init --nodes ADDRESS,... --unused ADDRESS,...";
     private static final int EXAMPLE_BYTES_MAX = 64 << 10;
     private static final Pattern NO_NODE = Pattern.compile("(?m)^node:[ \\t]*$");
 
@@ -56,19 +59,29 @@ final class ConfigurationWizard {
      */
     PendingFile prepare(Path file, Map<InitFlag, List<String>> given) throws IOException {
         InitAnswers answers = answers(given);
-        if (isUsed(file)) {
-            throw new IOException("%s already exists and was not changed: choose another file".formatted(file));
-        }
+        requireUnused(file);
         if (terminal.isPresent()) {
             prompt(answers, terminal.get());
         } else {
             applyDefaults(answers);
         }
-        String text = answers.file().text();
+        return prepare(file, answers.file());
+    }
+
+    /** Validates a complete configuration without writing it. */
+    static PendingFile prepare(Path file, ConfigurationTemplate template) throws IOException {
+        requireUnused(file);
+        String text = template.text();
         try {
             return new PendingFile(file, text, ConfigurationFile.parse(file.toString(), text));
         } catch (ConfigurationException e) {
             throw new IllegalArgumentException("nothing was written: " + e.getMessage(), e);
+        }
+    }
+
+    private static void requireUnused(Path file) throws IOException {
+        if (isUsed(file)) {
+            throw new IOException("%s already exists and was not changed: choose another file".formatted(file));
         }
     }
 
@@ -131,10 +144,16 @@ final class ConfigurationWizard {
                                 hint.isEmpty() ? "" : " (%s)".formatted(hint)));
             }
         }
+        if (answers.missing().containsAll(List.of(InitFlag.UPLINK, InitFlag.SEGMENT))) {
+            problems.add(FLAT_HINT);
+        }
         throwIfAny(problems);
     }
 
     private void prompt(InitAnswers answers, BufferedReader from) throws IOException {
+        if (answers.missing().containsAll(List.of(InitFlag.UPLINK, InitFlag.SEGMENT))) {
+            out.println(FLAT_HINT);
+        }
         for (InitFlag flag : answers.missing()) {
             while (!promptOnce(flag, answers, from)) {
                 // The error has been printed; prompt again.

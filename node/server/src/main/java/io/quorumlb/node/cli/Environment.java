@@ -16,7 +16,8 @@ import java.util.function.Supplier;
  *
  * @param terminal the operator's input; empty if there is no terminal
  * @param host reads the host's name, interfaces and routes
- * @param root the file system root under which {@code join} creates the Raft log
+ * @param control probes the network and starts the services
+ * @param root the file system root of the data directory and the API socket, for {@code init} and {@code join}
  * @param runner runs the configured node
  */
 record Environment(
@@ -24,6 +25,7 @@ record Environment(
         PrintStream err,
         Optional<BufferedReader> terminal,
         Supplier<HostFacts> host,
+        HostControl control,
         Path root,
         Runner runner) {
     /** Runs a node. */
@@ -45,10 +47,16 @@ record Environment(
                         .filter(Console::isTerminal)
                         .map(console -> new BufferedReader(console.reader())),
                 HostFacts::read,
+ new SystemHost(),
                 Path.of("/"),
                 // Wall-clock time grows between starts. If the clock was set back, peers report the higher
                 // incarnation and the node moves above it.
                 configuration -> Node.run(configuration, Instant.now().toEpochMilli()));
+    }
+
+    /** Returns a path of the node's configuration under {@link #root}. */
+    Path resolve(Path path) {
+        return root.resolve(Path.of("/").relativize(path.toAbsolutePath()));
     }
 
     Confirmation confirmation() {

@@ -92,6 +92,14 @@ record HostFacts(String hostName, SortedMap<String, List<InterfacePrefix>> inter
                 .toList();
     }
 
+    /** Returns the addresses of all interfaces. */
+    List<IpAddress> addresses() {
+        return interfaces.values().stream()
+                .flatMap(List::stream)
+                .map(InterfacePrefix::address)
+                .toList();
+    }
+
     /** Returns the host's primary IPv4 address: that of the interface with the default route, or else the first one. */
     Optional<IpAddress> address() {
         List<String> byDefault = routes.stream()

@@ -79,7 +79,7 @@ final class InitAnswers {
         return new ConfigurationTemplate.Link(ValueParsers.link(parts.getFirst()), addresses);
     }
 
-    private static SortedMap<IpFamily, IpAddress> nextHops(String text) {
+    static SortedMap<IpFamily, IpAddress> nextHops(String text) {
         var routers = new TreeMap<IpFamily, IpAddress>();
         for (String entry : text.split(",", -1)) {
             IpAddress router = entry.contains(":") ? ValueParsers.hostAddress6(entry) : ValueParsers.hostAddress(entry);

@@ -1,5 +1,8 @@
 package io.quorumlb.node.cli;
 
+import java.util.List;
+import java.util.ArrayList;
+import picocli.CommandLine.Option;
 import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.config.NodeConfiguration;
 import java.io.IOException;
@@ -15,12 +18,17 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "init",
         description = {
-            "Write the first configuration file for this host.",
-            "The configuration uses TLS for clients and between nodes. On a terminal, init prompts for missing values."
-                    + " It never overwrites a file, except the package's unedited example."
+            "Start a new cluster, or write this host's first configuration file.",
+            "With --unused, run it once, on the first of three hosts that share a subnet. It detects the interface,"
+                    + " subnet and router, creates a CA, starts the node and prints the command for the other hosts."
+                    + " Run it again to continue after an error, or for a new token.",
+            "With --uplink and --segment, run it on each host that has dedicated interfaces and BGP. It only writes FILE,"
+                    + " and on a terminal it prompts for missing values.",
+            "The configuration uses TLS for clients and between nodes. init never overwrites a configuration, except"
+                    + " the package's unedited example."
         },
         footer = {
-            "  lbnode init",
+            "  lbnode init --nodes 192.0.2.11,192.0.2.12,192.0.2.13 --unused 192.0.2.14,192.0.2.15,192.0.2.16",
             "  lbnode init --nodes n1=172.30.0.11,n2=172.30.0.12,n3=172.30.0.13 \\",
             "    --uplink eno2=192.0.2.11/24 --segment servers=eno3=10.20.0.11/24 --next-hop 192.0.2.1"
         })
@@ -31,8 +39,21 @@ final class InitCommand implements NodeCommand {
     @Parameters(arity = "0..1", paramLabel = "FILE", description = FILE_DESCRIPTION)
     private Path file = Path.of(DEFAULT_FILE);
 
+    @Option(
+            names = InitFlag.UNUSED,
+            split = ",",
+            hideParamSyntax = true,
+            paramLabel = "ADDRESS,...",
+            description = "One unused IPv4 address per node, in the order of --nodes, and for dual stack also one IPv6"
+                    + " address per node. The nodes connect to members from them. They are checked by ARP and NDP.")
+    private List<String> unused = new ArrayList<>();
+
     @Override
-    public ExitCode run(Environment environment) throws IOException {
+    public ExitCode run(Environment environment) throws IOException, InterruptedException {
+        var flat = new FlatInit(environment, file, InitFlag.given(spec), InitFlag.unused(unused));
+        if (flat.applies()) {
+            return flat.run();
+        }
         var wizard = new ConfigurationWizard(environment);
         ConfigurationWizard.PendingFile pending = wizard.prepare(file, InitFlag.given(spec));
         wizard.write(pending);

@@ -1,5 +1,7 @@
 package io.quorumlb.node.cli;
 
+import io.quorumlb.net.IpAddress;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +13,7 @@ import picocli.CommandLine.Model.OptionSpec;
 enum InitFlag {
     NODE("--node", "ID", "ID of this node", "Default: the host name."),
     CLUSTER("--cluster", "NAME", "Cluster name, the same on all nodes", "Default: lb."),
-    NODES("--nodes", "ID=ADDRESS,...", "All nodes, with the addresses at which they reach each other", ""),
+    NODES("--nodes", "ID=ADDRESS,...", "All nodes, with the addresses at which they reach each other", "With --unused, the IDs are optional (n1, n2, ...) and this host comes first."),
     UPLINK(
             "--uplink",
             "INTERFACE=ADDRESS/LENGTH,...",
@@ -28,6 +30,9 @@ enum InitFlag {
             "Router towards clients",
             "At most one per address family. Default: a gateway of this host in the uplink's network."),
     ACCESS("--access", "DIR", "Directory of node.crt, node.key and ca.crt", "Default: /etc/quorumlb/access.");
+
+    /** The option of a flat network. It has no prompt, because it selects other inputs. */
+    static final String UNUSED = "--unused";
 
     private final String flag;
     private final String syntax;
@@ -65,6 +70,23 @@ enum InitFlag {
             }
         }
         return given;
+    }
+
+    /** Parses the values of {@link #UNUSED}. */
+    static List<IpAddress> unused(List<String> values) {
+        List<IpAddress> addresses = new ArrayList<>();
+        for (String value : values) {
+            try {
+                IpAddress address = IpAddress.parse(value);
+                if (addresses.contains(address)) {
+                    throw new IllegalArgumentException("%s is listed twice".formatted(address));
+                }
+                addresses.add(address);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException("%s: %s".formatted(UNUSED, e.getMessage()), e);
+            }
+        }
+        return addresses;
     }
 
     String flag() {

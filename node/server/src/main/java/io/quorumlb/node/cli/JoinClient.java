@@ -1,5 +1,17 @@
 package io.quorumlb.node.cli;
 
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.node.http.JoinOfferHandler;
+import io.quorumlb.text.ControlEscapes;
+import io.quorumlb.text.Pem;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLSession;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.proto.v1.JoinOffer;
@@ -28,21 +40,33 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * Fetches a join offer from a node. The new host has no CA certificate yet and does not verify the server: the token
  * encrypts and authenticates the offer, so it cannot be read or forged without the token.
  */
-final class JoinClient {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final int PORT = 7403;
-    private static final int OK = 200;
+record JoinClient(String host, int port) {
+    /** The default port of the HTTP API. */
+    static final int PORT = 7403;
 
-    private JoinClient() {}
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int OK = 200;
+    private static final int REASON_BYTES_MAX = 400;
+
+    /** Returns a client for a node's address, with an optional port. */
+    static JoinClient of(String address) {
+        String node = address.replaceFirst("^https?://", "").replaceFirst("/join$", "");
+        try {
+            URI uri = new URI("https://" + node).parseServerAuthority();
+            return new JoinClient(uri.getHost(), uri.getPort() < 0 ? PORT : uri.getPort());
+        } catch (URISyntaxException e) {
+            throw new IllegalArgumentException("'%s' is not a node address".formatted(node), e);
+        }
+    }
 
     /**
      * Returns the decrypted offer.
      *
-     * @param address a node's address, with an optional port
+     * @param own this host's addresses, which select its offer if the token serves several hosts
      * @param copy stores the encrypted offer, which is served only once, so that a failed join can be retried
      * @throws IOException with the next step in its message
      */
-    static JoinOffer fetch(String address, JoinToken token, Path copy) throws IOException, InterruptedException {
+    JoinOffer fetch(JoinToken token, List<IpAddress> own, Path copy) throws IOException, InterruptedException {
         if (Files.exists(copy)) {
             try {
                 return JoinOffer.parseFrom(token.decrypt(Files.readAllBytes(copy)));
@@ -50,52 +74,70 @@ final class JoinClient {
                 // The stored offer belongs to another token.
             }
         }
-        String node = address.replaceFirst("^https?://", "").replaceFirst("/join$", "");
-        String host = node.contains(":") ? node : node + ":" + PORT;
-        byte[] encrypted;
+        String addresses = own.stream()
+                .filter(address -> address.family() == IpFamily.IPV4)
+                .map(IpAddress::toString)
+                .collect(Collectors.joining(","));
+        HttpResponse<byte[]> response = get("https", JoinOfferHandler.PATH + token.name(), addresses);
+        byte[] body = response.body();
+        if (response.statusCode() != OK) {
+            String reason = new String(body, 0, Math.min(body.length, REASON_BYTES_MAX), StandardCharsets.UTF_8);
+            throw new IOException(
+                    "%s rejected the token: %s%nA token works once per host, for 15 minutes. While a cluster is forming, run 'lbnode init' on its first host again; later, run 'lbctl node add' for a new one."
+                            .formatted(this, ControlEscapes.of(reason.strip())));
+        }
+        DurableFiles.createDirectories(copy.resolveSibling(""));
+        DurableFiles.replace(copy, body);
+        try {
+            return JoinOffer.parseFrom(token.decrypt(body));
+        } catch (IllegalArgumentException | InvalidProtocolBufferException e) {
+            throw new IOException("%s: %s; get a new token".formatted(this, e.getMessage()), e);
+        }
+    }
+
+    /** Returns true if the node presents a certificate of one of the CAs in a file. */
+    boolean isSignedBy(Path authorities) throws IOException, InterruptedException {
+        Optional<SSLSession> session = get("https", "/", "").sslSession();
+        if (session.isEmpty()) {
+            return false;
+        }
+        X509Certificate[] chain = Arrays.stream(session.get().getPeerCertificates())
+                .map(X509Certificate.class::cast)
+                .toArray(X509Certificate[]::new);
+        try {
+            Pem.trustManager(Pem.certificates(Files.readAllBytes(authorities))).checkServerTrusted(chain, "UNKNOWN");
+            return true;
+        } catch (GeneralSecurityException _) {
+            return false;
+        }
+    }
+
+    private HttpResponse<byte[]> get(String scheme, String path, String addresses)
+            throws IOException, InterruptedException {
+        var request = HttpRequest.newBuilder(URI.create("%s://%s%s".formatted(scheme, this, path)))
+                .header(JoinOfferHandler.ADDRESSES, addresses)
+                .timeout(TIMEOUT);
         try (HttpClient client = HttpClient.newBuilder()
                 .connectTimeout(TIMEOUT)
                 .sslContext(trustAllContext())
                 .build()) {
-            encrypted = get(client, "https", host, token);
-        }
-        DurableFiles.createDirectories(copy.resolveSibling(""));
-        DurableFiles.replace(copy, encrypted);
-        try {
-            return JoinOffer.parseFrom(token.decrypt(encrypted));
-        } catch (IllegalArgumentException | InvalidProtocolBufferException e) {
-            throw new IOException("%s: %s; run 'lbctl node add' again".formatted(host, e.getMessage()), e);
-        }
-    }
-
-    private static byte[] get(HttpClient client, String scheme, String host, JoinToken token)
-            throws IOException, InterruptedException {
-        URI uri;
-        try {
-            uri = URI.create("%s://%s/join/%s".formatted(scheme, host, token.name()));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("'%s' is not a node address".formatted(host), e);
-        }
-        try {
-            HttpResponse<byte[]> response = client.send(
-                    HttpRequest.newBuilder(uri).timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.ofByteArray());
-            if (response.statusCode() != OK) {
-                throw new IOException(
-                        "%s rejected the token: a token is valid once, for 15 minutes, and until that node restarts; run 'lbctl node add' for a new one"
-                                .formatted(host));
-            }
-            return response.body();
+            return client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
         } catch (SSLException e) {
             if (scheme.equals("http")) {
                 throw e;
             }
-            return get(client, "http", host, token);
+            return get("http", path, addresses);
         } catch (ConnectException | HttpTimeoutException e) {
             throw new IOException(
-                    "%s does not respond: check that it is a node's address and that this host can reach the port"
-                            .formatted(host),
+                    "%s does not respond: check that a node runs there, and that its firewall allows TCP port %d from this host; then repeat this command"
+                            .formatted(this, port),
                     e);
         }
+    }
+
+    @Override
+    public String toString() {
+        return host + ":" + port;
     }
 
     private static SSLContext trustAllContext() {

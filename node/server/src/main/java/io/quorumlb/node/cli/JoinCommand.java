@@ -1,5 +1,8 @@
 package io.quorumlb.node.cli;
 
+import java.util.Optional;
+import java.util.ArrayList;
+import picocli.CommandLine.Option;
 import io.quorumlb.consensus.raft.LogStart;
 import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.node.config.NodeConfiguration;
@@ -29,23 +32,20 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "join",
         description = {
-            "Configure this host as a node that was added with 'lbctl node add'.",
-            "Fetches the node's ID, certificate and peers from the cluster, then writes FILE as 'lbnode init' does."
+            "Join a cluster with the token that 'lbnode init' or 'lbctl node add' has printed.",
+            "Fetches the node's ID, certificate and peers from the cluster and writes FILE. On a flat network it also"
+                    + " starts the node and waits for the cluster; run it again to continue after an error. With"
+                    + " dedicated interfaces it takes the options of 'lbnode init'."
         },
         footer = {
+            "  lbnode join 192.0.2.11/TOKEN",
+            "  lbnode join 192.0.2.11/TOKEN --unused 192.0.2.18",
             "  lbnode join 172.30.0.11/TOKEN \\",
             "    --uplink eno2=192.0.2.14/24 --segment servers=eno3=10.20.0.14/24 --next-hop 192.0.2.1"
         })
 final class JoinCommand implements NodeCommand {
     /** The flags that the join offer supplies. The command line may override them. */
     static final Set<InitFlag> FROM_OFFER = Set.of(InitFlag.NODE, InitFlag.CLUSTER, InitFlag.NODES);
-
-    private static final String GROUP = "quorumlb";
-
-    /** Marks the files of an incomplete join, which a repeated command may overwrite. */
-    private static final String UNFINISHED = "join-unfinished";
-
-    private static final String OFFER = "join-offer";
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -54,54 +54,76 @@ final class JoinCommand implements NodeCommand {
             index = "0",
             paramLabel = "ADDRESS/TOKEN",
             description =
-                    "As printed by 'lbctl node add'. ADDRESS is a running node, with :PORT if its HTTP API port is not 7403.")
+                    "As printed by 'lbnode init' or 'lbctl node add'. ADDRESS is a running node, with :PORT if its HTTP API port is not 7403.")
     private String target = "";
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "FILE", description = FILE_DESCRIPTION)
     private Path file = Path.of(DEFAULT_FILE);
 
+    @Option(
+            names = InitFlag.UNUSED,
+            split = ",",
+            hideParamSyntax = true,
+            paramLabel = "ADDRESS,...",
+            description = "For a node that is added on a flat network: one unused address per address family, from"
+                    + " which it connects to members. They are checked by ARP and NDP.")
+    private List<String> unused = new ArrayList<>();
+
     @Override
     public ExitCode run(Environment environment) throws IOException, InterruptedException {
         if (!target.contains("/")) {
-            throw new IllegalArgumentException("expected ADDRESS/TOKEN, as printed by 'lbctl node add'");
+            throw new IllegalArgumentException("expected ADDRESS/TOKEN, as printed by 'lbnode init' or 'lbctl node add'");
         }
         int slash = target.lastIndexOf('/');
         var token = new JoinToken(target.substring(slash + 1));
+        var inviter = JoinClient.of(target.substring(0, slash));
+        var flat = new FlatJoin(environment, inviter, InitFlag.unused(unused));
         Map<InitFlag, List<String>> given = InitFlag.given(spec);
-        Path access =
-                ValueParsers.path(given.getOrDefault(InitFlag.ACCESS, List.of(InitAnswers.DEFAULT_ACCESS.toString()))
-                        .getLast());
-        Path unfinished = access.resolve(UNFINISHED);
-        if (!Files.exists(unfinished)) {
-            for (String name : List.of("node.crt", "node.key", "ca.crt")) {
-                requireAbsent(access.resolve(name));
-            }
+        boolean dedicated = given.containsKey(InitFlag.UPLINK) || given.containsKey(InitFlag.SEGMENT);
+        Optional<FlatNode> existing = FlatNode.existing(environment, file);
+        if (existing.isPresent() && !dedicated) {
+            return flat.resume(existing.get());
         }
-        JoinOffer offer = JoinClient.fetch(target.substring(0, slash), token, access.resolve(OFFER));
+        var access = new CredentialFiles(ValueParsers.path(
+                given.getOrDefault(InitFlag.ACCESS, List.of(InitAnswers.DEFAULT_ACCESS.toString()))
+                        .getLast()));
+        access.requireWritable();
+        JoinOffer offer = inviter.fetch(token, environment.host().get().addresses(), access.offer());
+        if (offer.getBootstrap() || (offer.hasSegment() && !dedicated)) {
+            given.keySet().stream().filter(flag -> flag != InitFlag.ACCESS).findFirst().ifPresent(flag -> {
+                throw new IllegalArgumentException(
+                        "%s does not apply: this cluster is on a flat network, and the token supplies the settings"
+                                .formatted(flag.flag()));
+            });
+            return flat.join(offer, file, access);
+        }
+        if (!unused.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "--unused applies only to a node whose address is in a segment, without --uplink and --segment");
+        }
+        return joinDedicated(environment, offer, given, access);
+    }
+
+    private ExitCode joinDedicated(
+            Environment environment, JoinOffer offer, Map<InitFlag, List<String>> given, CredentialFiles access)
+            throws IOException {
         String nodes = offer.getNodesList().stream()
                 .map(node -> node.getId() + "=" + node.getAddress())
                 .collect(Collectors.joining(","));
         given.putIfAbsent(InitFlag.NODE, List.of(offer.getNode()));
         given.putIfAbsent(InitFlag.CLUSTER, List.of(offer.getClusterId()));
         given.putIfAbsent(InitFlag.NODES, List.of(nodes));
-        given.putIfAbsent(InitFlag.ACCESS, List.of(access.toString()));
+        given.putIfAbsent(InitFlag.ACCESS, List.of(access.directory().toString()));
         var wizard = new ConfigurationWizard(environment);
         ConfigurationWizard.PendingFile pending = wizard.prepare(file, given);
         NodeConfiguration configuration = pending.configuration();
-        Path log = environment.root().resolve(Path.of("/").relativize(configuration.log()));
-        LogDirectory.create(log, LogStart.JOIN);
-        copyParentOwner(log);
+        prepareLog(environment, configuration);
         if (!offer.getCertificate().isEmpty()) {
-            DurableFiles.createDirectories(access);
-            DurableFiles.replace(unfinished, new byte[0]);
-            writeCredential(access, "node.crt", offer.getCertificate(), "rw-r--r--");
-            writeCredential(access, "node.key", offer.getKey(), "rw-r-----");
-            writeCredential(access, "ca.crt", offer.getAuthority(), "rw-r--r--");
+            access.write(offer);
         }
         // Written last, because this file marks the join as complete.
         wizard.write(pending);
-        Files.deleteIfExists(unfinished);
-        Files.deleteIfExists(access.resolve(OFFER));
+        access.finish();
         environment
                 .out()
                 .printf(
@@ -110,38 +132,11 @@ final class JoinCommand implements NodeCommand {
         return ExitCode.OK;
     }
 
-    private static void requireAbsent(Path file) throws IOException {
-        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new IOException(
-                    "%s already exists and was not changed: move it away, or choose another directory with --access"
-                            .formatted(file));
-        }
-    }
-
-    /**
-     * Writes a credential file. The controller does not run as root, so the file gets the group that the package
-     * creates.
-     */
-    private static void writeCredential(Path directory, String name, String text, String permissions)
-            throws IOException {
-        Path file = directory.resolve(name);
-        Files.deleteIfExists(file);
-        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(file, text);
-        for (Path path : List.of(directory, file)) {
-            try {
-                GroupPrincipal group = directory
-                        .getFileSystem()
-                        .getUserPrincipalLookupService()
-                        .lookupPrincipalByGroupName(GROUP);
-                Files.getFileAttributeView(path, PosixFileAttributeView.class).setGroup(group);
-            } catch (UserPrincipalNotFoundException _) {
-                // Not installed from a package: the operator sets the permissions.
-            }
-        }
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
-        DurableFiles.force(file);
-        DurableFiles.forceName(file);
+    /** Prepares the Raft log directory of a node that joins a running cluster, and so must never bootstrap one. */
+    static void prepareLog(Environment environment, NodeConfiguration configuration) throws IOException {
+        Path log = environment.resolve(configuration.log());
+        LogDirectory.create(log, LogStart.JOIN);
+        copyParentOwner(log);
     }
 
     private static void copyParentOwner(Path directory) throws IOException {

@@ -1,25 +1,30 @@
 package io.quorumlb.node.http;
 
-import java.util.Optional;
+import java.util.NoSuchElementException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** Serves {@code GET /join/NAME} without authentication. An offer is useless without its token. */
 public final class JoinOfferHandler implements Function<Request, Response> {
-    private static final String PATH = "/join/";
+    /** The path of an offer, without its name. */
+    public static final String PATH = "/join/";
+
+    /** The request header with the joining host's IPv4 addresses, separated by commas. */
+    public static final String ADDRESSES = "Quorumlb-Addresses";
+
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
 
-    private final BiFunction<String, Request, Optional<byte[]>> offers;
+    private final BiFunction<String, Request, byte[]> offers;
     private final Function<Request, Response> next;
 
     /**
      * Creates the handler.
      *
-     * @param offers returns the offer with the given name for a request
+     * @param offers returns the offer with the given name for a request, or throws {@link NoSuchElementException} with the reason why there is none
      * @param next handles all other requests
      */
-    public JoinOfferHandler(BiFunction<String, Request, Optional<byte[]>> offers, Function<Request, Response> next) {
+    public JoinOfferHandler(BiFunction<String, Request, byte[]> offers, Function<Request, Response> next) {
         this.offers = offers;
         this.next = next;
     }
@@ -29,8 +34,11 @@ public final class JoinOfferHandler implements Function<Request, Response> {
         if (!request.path().startsWith(PATH)) {
             return next.apply(request);
         }
-        return offers.apply(request.path().substring(PATH.length()), request)
-                .map(encrypted -> Response.of(OK, "application/octet-stream", encrypted))
-                .orElseGet(() -> Response.line(NOT_FOUND, "unknown or expired join offer"));
+        try {
+            byte[] encrypted = offers.apply(request.path().substring(PATH.length()), request);
+            return Response.of(OK, "application/octet-stream", encrypted);
+        } catch (NoSuchElementException e) {
+            return Response.line(NOT_FOUND, String.valueOf(e.getMessage()));
+        }
     }
 }

@@ -251,6 +251,7 @@ public final class Node {
                         endpoints.control().offers(),
                         meters::scrape,
                         controller.watch());
+                var _ = new InitialSegment(configuration.data(), controller::state, fenced);
                 var service = SystemdNotifier.of(System.getenv())) {
 
             LOG.info("listening api={}:{} {}", configuration.address(), api.apiPort(), http);

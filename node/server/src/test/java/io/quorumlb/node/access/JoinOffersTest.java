@@ -1,5 +1,7 @@
 package io.quorumlb.node.access;
 
+import java.util.NoSuchElementException;
+import java.util.concurrent.atomic.AtomicLong;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -28,7 +30,8 @@ class JoinOffersTest {
 
     private final Map<NodeId, ClusterNode> nodes = new TreeMap<>(Map.of(N4, awaited(1)));
     private final List<String> audit = new ArrayList<>();
-    private final JoinOffers offers = new JoinOffers(() -> 0);
+    private final AtomicLong now = new AtomicLong();
+    private final JoinOffers offers = new JoinOffers(now::get);
 
     private static ClusterNode awaited(long enrollment) {
         return new ClusterNode(N4, IpAddress.parse("192.0.2.14"), VotingRole.JOINING, "", Enrollment.of(enrollment));
@@ -54,11 +57,11 @@ class JoinOffersTest {
     void anOfferIsServedOnceAndAudited() {
         offers.put(offer("n4"));
         assertEquals(8443, offers.port());
-        assertArrayEquals(new byte[] {7}, offers.take(NAME, CLIENT).orElseThrow());
-        assertTrue(offers.take(NAME, CLIENT).isEmpty());
+        assertArrayEquals(new byte[] {7}, offers.take(NAME, CLIENT, ""));
+        assertEquals("the join token was already used", rejection(""));
         assertEquals(List.of("OfferJoin n4 OK", "FetchJoinOffer n4 OK", "FetchJoinOffer n4 NOT_FOUND"), audit);
         offers.put(offer("n4"));
-        assertTrue(offers.take(NAME, CLIENT).isEmpty(), "a retried call does not revive it");
+        assertEquals("the join token was already used", rejection(""), "a retried call does not revive it");
     }
 
     /** An older lbctl names no node. */
@@ -67,18 +70,40 @@ class JoinOffersTest {
     void anOfferEndsWhenItsNodeIsRemoved(String node) {
         offers.put(offer(node));
         nodes.remove(N4);
-        assertTrue(offers.take(NAME, CLIENT).isEmpty());
+        assertEquals("the node has joined, or was removed or replaced", rejection(""));
     }
 
     @Test
     void anOfferEndsWhenItsNodeIsReplaced() {
         offers.put(offer("n4"));
         nodes.put(N4, awaited(2));
-        assertTrue(offers.take(NAME, CLIENT).isEmpty());
+        assertEquals("the node has joined, or was removed or replaced", rejection(""));
     }
 
     @Test
     void anOfferForAnUnknownNodeIsRejected() {
         assertThrows(IllegalArgumentException.class, () -> offers.put(offer("n5")));
+    }
+
+    @Test
+    void oneTokenServesEachOfItsHostsOnce() {
+        offers.put(offer("").toBuilder().setAddress("192.0.2.12").build());
+        offers.put(offer("").toBuilder().setAddress("192.0.2.13").setLocked(ByteString.copyFrom(new byte[] {8})).build());
+        assertTrue(rejection("192.0.2.1,192.0.2.120").endsWith("run the command on 192.0.2.12 or 192.0.2.13"));
+        assertArrayEquals(new byte[] {8}, offers.take(NAME, CLIENT, "10.0.0.1,192.0.2.13"));
+        assertEquals("the join token was already used", rejection("192.0.2.13"));
+        assertArrayEquals(new byte[] {7}, offers.take(NAME, CLIENT, "192.0.2.12"));
+    }
+
+    @Test
+    void expiredAndUnknownTokensAreToldApart() {
+        assertTrue(rejection("").startsWith("the join token is unknown"));
+        offers.put(offer("n4"));
+        now.set(JoinOffers.LIFETIME.toNanos() + 1);
+        assertEquals("the join token has expired", rejection(""));
+    }
+
+    private String rejection(String hosts) {
+        return String.valueOf(assertThrows(NoSuchElementException.class, () -> offers.take(NAME, CLIENT, hosts)).getMessage());
     }
 }

@@ -61,7 +61,7 @@ class CommandLineTest {
             setup --check --undo /nonexistent | --check and --undo cannot be combined | lbnode setup
             setup --remove /nonexistent | unknown option '--remove' | lbnode setup
             init /nonexistent/a --node | Missing required parameter for option '--node' (ID) | lbnode init
-            join 127.0.0.1 | expected ADDRESS/TOKEN, as printed by 'lbctl node add' | lbnode join
+            join 127.0.0.1 | expected ADDRESS/TOKEN, as printed by 'lbnode init' or 'lbctl node add' | lbnode join
             dev --port | Missing required parameter for option '--port' (N) | lbnode dev
             dev --port 80 | --port 80 is outside 1024..65500: it is the first of 25 consecutive ports | lbnode dev
             dev --port x | Invalid value for option '--port': 'x' is not an int | lbnode dev

@@ -42,12 +42,16 @@ paths:
       security: []
       parameters:
         - {name: name, in: path, required: true, description: The name of the offer., schema: {type: string}}
+        - name: Quorumlb-Addresses
+          in: header
+          description: The IPv4 addresses of the joining host, separated by commas. They select an offer that names its host.
+          schema: {type: string}
       responses:
         "200":
           description: Success.
           content: {application/octet-stream: {}}
         "404":
-          description: The offer is unknown or has expired.
+          description: The offer is unknown, used, expired or for another host. The body says which.
           content: {text/plain: {schema: {type: string}}}
 components:
   securitySchemes:

@@ -1,0 +1,232 @@
+package io.quorumlb.node.cli;
+
+import com.google.protobuf.ByteString;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.wire.ModelCodec;
+import io.quorumlb.disk.DurableFiles;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.node.cli.HostControl.Port;
+import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.node.config.ValueParsers;
+import io.quorumlb.proto.v1.ClusterNode;
+import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.JoinOffer;
+import io.quorumlb.proto.v1.OfferJoinRequest;
+import io.quorumlb.proto.v1.OfferJoinResponse;
+import io.quorumlb.text.JoinToken;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Starts a cluster on a flat network, on its first host: creates the CA, configures and starts the node, and invites
+ * the other hosts. A repeated command continues, and prints a new token for the hosts that have not joined.
+ */
+final class FlatInit {
+    private final Environment environment;
+    private final PrintStream out;
+    private final Path file;
+    private final Map<InitFlag, List<String>> given;
+    private final List<IpAddress> unused;
+    private final HostAuthority authority;
+
+    FlatInit(Environment environment, Path file, Map<InitFlag, List<String>> given, List<IpAddress> unused) {
+        this.environment = environment;
+        this.out = environment.out();
+        this.file = file;
+        this.given = given;
+        this.unused = unused;
+        this.authority = HostAuthority.beside(file);
+    }
+
+    /** Returns true if the arguments ask for a flat network, or continue the command that configured one. */
+    boolean applies() {
+        boolean dedicated = given.containsKey(InitFlag.UPLINK) || given.containsKey(InitFlag.SEGMENT);
+        if (dedicated && !unused.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "--unused is for hosts with one interface, and cannot be combined with --uplink or --segment");
+        }
+        boolean bareAddresses =
+                given.getOrDefault(InitFlag.NODES, List.of()).stream().anyMatch(nodes -> !nodes.contains("="));
+        return !dedicated
+                && (!unused.isEmpty()
+                        || bareAddresses
+                        || FlatNode.existing(environment, file).isPresent());
+    }
+
+    ExitCode run() throws IOException, InterruptedException {
+        Optional<FlatNode> existing = FlatNode.existing(environment, file);
+        FlatNode node = existing.isPresent() ? requireSameCluster(existing.get()) : create();
+        if (!node.start()) {
+            return ExitCode.OK;
+        }
+        var wait = new ClusterWait(node);
+        SortedMap<NodeId, Port> absent = wait.await(Optional.empty());
+        wait.report(absent);
+        Optional<Segment> segment = node.pendingSegment();
+        if (absent.isEmpty() || !authority.exists()) {
+            return ExitCode.OK;
+        }
+        if (segment.isPresent()) {
+            invite(node, segment.get(), absent, wait.addresses(absent));
+        } else {
+            out.println("To add a reinstalled host again: lbctl node replace ID --address ADDRESS");
+        }
+        return ExitCode.OK;
+    }
+
+    private <T> Optional<T> value(InitFlag flag, Function<String, T> parser) {
+        try {
+            return Optional.ofNullable(given.get(flag)).map(List::getLast).map(parser);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("%s: %s".formatted(flag.flag(), e.getMessage()), e);
+        }
+    }
+
+    private FlatNode create() throws IOException {
+        ClusterPlan plan = ClusterPlan.of(
+                value(InitFlag.NODES, ClusterPlan::parseNodes)
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "--nodes ADDRESS,... is missing: the addresses of all hosts, this one first")),
+                unused,
+                value(InitFlag.NEXT_HOP, InitAnswers::nextHops).orElseGet(TreeMap::new),
+                environment.host().get());
+        if (!value(InitFlag.NODE, NodeId::new).orElse(plan.self()).equals(plan.self())) {
+            throw new IllegalArgumentException(
+                    "--node: this host is node %s; to name the nodes, write --nodes ID=ADDRESS,...".formatted(plan.self()));
+        }
+        var access =
+                new CredentialFiles(value(InitFlag.ACCESS, ValueParsers::path).orElse(InitAnswers.DEFAULT_ACCESS));
+        JoinOffer cluster =
+                offer(value(InitFlag.CLUSTER, ValueParsers::name).orElse("lb"), plan.nodes(), plan.segment());
+        ConfigurationWizard.PendingFile pending = FlatNode.prepare(
+                environment,
+                file,
+                access.directory(),
+                cluster.toBuilder().setNode(plan.self().value()).build(),
+                plan.link());
+        access.requireWritable();
+        AddressCheck.require(environment, plan.link(), plan.segment(), unused, plan.peers());
+        for (Ipv4Address peer : plan.peers()) {
+            if (environment.control().connect(peer, pending.configuration().ports().peer()) == Port.OPEN) {
+                throw new IOException(
+                        "nothing was changed: %s already runs a node; to join its cluster, run the 'lbnode join' command that 'lbnode init' or 'lbctl node add' prints there"
+                                .formatted(peer));
+            }
+        }
+        describe(plan);
+        // Created first, so that it does not get the permissions of the CA's directory.
+        DurableFiles.createDirectories(file.toAbsolutePath().resolveSibling(""));
+        authority.issue(plan.nodes(), Instant.now());
+        out.printf("%s: the cluster's CA; back it up and keep it secret%n", authority.directory());
+        return FlatNode.write(
+                environment,
+                pending,
+                access,
+                authority.offer(plan.self()).mergeFrom(cluster).build());
+    }
+
+    private void describe(ClusterPlan plan) {
+        for (Segment.Network network : plan.segment().networks()) {
+            out.printf(
+                    "%s: subnet %s, %s%n",
+                    plan.link().name(),
+                    network.prefix(),
+                    network.router()
+                            .map("router %s"::formatted)
+                            .orElse("no router (for members in other subnets, name one with --next-hop)"));
+        }
+        plan.nodes()
+                .forEach((id, address) -> out.printf(
+                        "  node %s at %s connects to members from %s%n",
+                        id,
+                        address,
+                        String.join(
+                                " and ",
+                                plan.segment().gateways(id).stream()
+                                        .map(IpAddress::toString)
+                                        .toList())));
+        if (plan.nodes().size() < 3) {
+            out.println("warning: with fewer than three nodes, no VIP fails over when a node is lost");
+        }
+    }
+
+    /** Rejects arguments that differ from those of the first run, because they would be ignored. */
+    private FlatNode requireSameCluster(FlatNode node) throws IOException {
+        NodeConfiguration configuration = node.configuration();
+        Optional<Segment> segment = node.pendingSegment();
+        boolean same = value(InitFlag.NODES, ClusterPlan::parseNodes).stream().allMatch(configuration.nodes()::equals)
+                && value(InitFlag.CLUSTER, ValueParsers::name).stream().allMatch(configuration.clusterId()::equals)
+                && value(InitFlag.NEXT_HOP, InitAnswers::nextHops).stream()
+                        .flatMap(routers -> routers.values().stream())
+                        .allMatch(configuration.uplink().nextHops()::containsValue)
+                && (unused.isEmpty()
+                        || segment.map(ClusterPlan::unused).stream()
+                                .allMatch(unused.stream().sorted().toList()::equals));
+        if (!same) {
+            throw new IOException(
+                    "nothing was changed: this host is already node %s of cluster %s, with nodes %s%s. To continue with these, run 'lbnode init' without arguments. %s"
+                            .formatted(
+                                    configuration.self(),
+                                    configuration.clusterId(),
+                                    configuration.nodes(),
+                                    segment.map(it -> " and unused addresses " + ClusterPlan.unused(it))
+                                            .orElse(""),
+                                    node.startOver()));
+        }
+        out.printf(
+                "This host is already node %s of cluster %s%s.%n",
+                configuration.self(),
+                configuration.clusterId(),
+                segment.isEmpty() && !unused.isEmpty() ? "; --unused is ignored, see 'lbctl segment list'" : "");
+        return node;
+    }
+
+    /** Returns the part of a join offer that is the same for all nodes. */
+    private static JoinOffer offer(String cluster, Map<NodeId, Ipv4Address> nodes, Segment segment) {
+        var offer = JoinOffer.newBuilder()
+                .setClusterId(cluster)
+                .setBootstrap(true)
+                .setSegment(ModelCodec.toWire(segment));
+        nodes.forEach((id, address) ->
+                offer.addNodes(ClusterNode.newBuilder().setId(id.value()).setAddress(address.toString())));
+        return offer.build();
+    }
+
+    /** Stores one offer for each absent host in the running node, all under one token. */
+    private void invite(FlatNode node, Segment segment, SortedMap<NodeId, Port> absent, String hosts)
+            throws IOException {
+        NodeConfiguration configuration = node.configuration();
+        JoinOffer cluster = offer(configuration.clusterId(), configuration.nodes(), segment);
+        JoinToken token = JoinToken.generate();
+        OfferJoinResponse stored = OfferJoinResponse.getDefaultInstance();
+        for (NodeId id : absent.keySet()) {
+            byte[] offer = authority.offer(id).mergeFrom(cluster).build().toByteArray();
+            stored = node.api()
+                    .call(
+                            ControlServiceGrpc.getOfferJoinMethod(),
+                            OfferJoinRequest.newBuilder()
+                                    .setName(token.name())
+                                    .setAddress(String.valueOf(configuration.nodes().get(id)))
+                                    .setLocked(ByteString.copyFrom(token.encrypt(offer)))
+                                    .build());
+        }
+        out.printf(
+                "%nWithin %d minutes, run this as root on %s:%n%n  lbnode join %s%s/%s%n%nFor a new token, run 'lbnode init' here again.%n",
+                TimeUnit.SECONDS.toMinutes(stored.getSeconds()),
+                hosts,
+                configuration.address(),
+                stored.getPort() == JoinClient.PORT ? "" : ":" + stored.getPort(),
+                token);
+    }
+}

@@ -1,0 +1,171 @@
+package io.quorumlb.node.cli;
+
+import io.quorumlb.consensus.model.IpPrefix;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.wire.ModelCodec;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.node.access.AccessSettings;
+import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.Gateway;
+import io.quorumlb.proto.v1.JoinOffer;
+import io.quorumlb.proto.v1.ListSegmentsRequest;
+import io.quorumlb.proto.v1.ListSegmentsResponse;
+import io.quorumlb.proto.v1.Site;
+import io.quorumlb.proto.v1.WriteOptions;
+import io.quorumlb.text.Pem;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Joins a cluster on a flat network: checks this host against the offer's segment, then configures and starts the node.
+ * A repeated command continues.
+ *
+ * @param inviter the node that the join command names
+ * @param unused this node's unused addresses, if it was added to a running cluster and has inherited none
+ */
+record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unused) {
+    /** Configures this host from an offer, and starts it. */
+    ExitCode join(JoinOffer offer, Path file, CredentialFiles access) throws IOException, InterruptedException {
+        Segment segment = ModelCodec.fromWire(offer.getSegment());
+        var self = new NodeId(offer.getNode());
+        Ipv4Address address = offer.getNodesList().stream()
+                .filter(node -> node.getId().equals(offer.getNode()))
+                .map(node -> Ipv4Address.parse(node.getAddress()))
+                .findFirst()
+                .orElseThrow(() -> new IOException("the join offer does not list node " + self));
+        FlatLink link = link(address, segment);
+        requireValidNow(offer);
+        ConfigurationWizard.PendingFile pending = FlatNode.prepare(environment, file, access.directory(), offer, link);
+        if (offer.getBootstrap()) {
+            AddressCheck.require(environment, link, segment, segment.gateways(self), List.of());
+        }
+        if (segment.gateways(self).isEmpty()) {
+            requireUnused(link, segment);
+        }
+        return start(FlatNode.write(environment, pending, access, offer));
+    }
+
+    /** Continues on a host that an earlier command configured. */
+    ExitCode resume(FlatNode node) throws IOException, InterruptedException {
+        NodeConfiguration configuration = node.configuration();
+        String already = "this host is already node %s of cluster %s".formatted(configuration.self(), configuration.clusterId());
+        if (inviter.host().equals(configuration.address().toString())) {
+            throw new IOException("%s, and has issued the token: run the command on the hosts that join".formatted(already));
+        }
+        if (configuration.access() instanceof AccessSettings.Secured secured && !inviter.isSignedBy(secured.clientCa())) {
+            throw new IOException("nothing was changed: %s, and %s belongs to a cluster with another CA. %s"
+                    .formatted(already, inviter.host(), node.startOver()));
+        }
+        environment.out().printf("Continuing: %s.%n", already);
+        return start(node);
+    }
+
+    private FlatLink link(Ipv4Address address, Segment segment) throws IOException {
+        HostFacts host = environment.host().get();
+        FlatLink link = FlatLink.of(host, address)
+                .orElseThrow(() -> new IOException("nothing was changed: the token is for the host %s, but this host has %s"
+                        .formatted(address, host.addresses())));
+        for (Segment.Network network : segment.networks()) {
+            IpPrefix prefix = network.prefix();
+            if (!link.addressIn(prefix).flatMap(link::subnet).equals(Optional.of(prefix))) {
+                throw new IOException(
+                        "nothing was changed: the cluster's subnet is %s, but this host has %s; give it an address in that subnet, with the same prefix length, and repeat this command"
+                                .formatted(prefix, link));
+            }
+        }
+        return link;
+    }
+
+    /** A node with a wrong clock would reject the certificates of its peers. */
+    private static void requireValidNow(JoinOffer offer) throws IOException {
+        X509Certificate certificate;
+        try {
+            certificate = Pem.certificates(offer.getCertificate().getBytes(StandardCharsets.US_ASCII))
+                    .getFirst();
+        } catch (GeneralSecurityException e) {
+            throw new IOException("the join offer has no certificate: " + e.getMessage(), e);
+        }
+        Instant now = Instant.now();
+        Instant from = certificate.getNotBefore().toInstant();
+        Instant until = certificate.getNotAfter().toInstant();
+        if (now.isBefore(from) || now.isAfter(until)) {
+            throw new IOException(
+                    "nothing was changed: this host's clock shows %s, but its certificate is valid from %s to %s; set the clock and repeat this command"
+                            .formatted(now, from, until));
+        }
+    }
+
+    private void requireUnused(FlatLink link, Segment segment) throws IOException {
+        List<IpPrefix> prefixes =
+                segment.networks().stream().map(Segment.Network::prefix).toList();
+        if (!unused.stream().sorted().map(IpAddress::family).toList()
+                .equals(prefixes.stream().map(IpPrefix::family).toList())) {
+            throw new IllegalArgumentException(
+                    "--unused: expected one unused address in %s, from which this node connects to members"
+                            .formatted(prefixes.size() == 1 ? segment.prefixes() : "each of " + segment.prefixes()));
+        }
+        for (IpAddress address : unused) {
+            IpPrefix prefix = segment.network(address.family()).orElseThrow().prefix();
+            ClusterPlan.requireHostAddress(InitFlag.UNUSED, address, prefix, link);
+        }
+        AddressCheck.require(environment, link, segment, unused, List.of());
+    }
+
+    private ExitCode start(FlatNode node) throws IOException, InterruptedException {
+        if (!node.start()) {
+            return ExitCode.OK;
+        }
+        var wait = new ClusterWait(node);
+        var absent = wait.await(node.configuration().nodes().values().stream()
+                .filter(address -> address.toString().equals(inviter.host()))
+                .findFirst());
+        if (node.pendingSegment().isEmpty()) {
+            ensureGateways(node);
+        }
+        wait.report(absent);
+        return ExitCode.OK;
+    }
+
+    /** Commits the unused addresses as the gateways of an added node, unless it has gateways. */
+    private void ensureGateways(FlatNode node) throws IOException, InterruptedException {
+        NodeId self = node.configuration().self();
+        LocalNode api = node.api();
+        ListSegmentsResponse listed = ClusterWait.retry(
+                () -> api.call(ControlServiceGrpc.getListSegmentsMethod(), ListSegmentsRequest.getDefaultInstance()));
+        for (io.quorumlb.proto.v1.Segment stored : listed.getSegmentsList()) {
+            Segment segment = ModelCodec.fromWire(stored);
+            if (!segment.contains(node.configuration().address())) {
+                continue;
+            }
+            if (segment.gateways(self).isEmpty()) {
+                requireUnused(link(node.configuration().address(), segment), segment);
+                var changed = stored.toBuilder();
+                unused.forEach(address -> changed.addGateways(
+                        Gateway.newBuilder().setNode(self.value()).setAddress(address.toString())));
+                var request = ApplyRequest.newBuilder()
+                        .setSite(Site.newBuilder().addSegments(changed))
+                        .setOptions(WriteOptions.newBuilder().setExpectedRevision(listed.getRevision()));
+                try {
+                    var _ = api.call(ControlServiceGrpc.getApplyMethod(), request.build());
+                } catch (IOException e) {
+                    throw new IOException(
+                            "node %s runs, but cannot use %s: %s; repeat this command"
+                                    .formatted(self, unused, e.getMessage()),
+                            e);
+                }
+            } else if (!segment.gateways(self).containsAll(unused)) {
+                environment.out().printf("warning: --unused is ignored; node %s has %s%n", self, segment.gateways(self));
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.quorumlb.node.cli;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.raft.StoppedLog;
+import io.quorumlb.consensus.wire.ModelCodec;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.node.config.ConfigurationException;
+import io.quorumlb.node.config.ConfigurationFile;
+import io.quorumlb.node.config.ConfigurationTemplate;
+import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.node.runtime.InitialSegment;
+import io.quorumlb.proto.v1.JoinOffer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** A host that is configured as a node on a flat network. {@code init} and {@code join} both end with one. */
+record FlatNode(Environment environment, Path file, NodeConfiguration configuration) {
+    /** Returns the node that an earlier command configured; empty if the file is missing or of another kind. */
+    static Optional<FlatNode> existing(Environment environment, Path file) {
+        try {
+            return Optional.of(ConfigurationFile.load(file))
+                    .filter(configuration -> configuration.uplink().attachment().shared())
+                    .map(configuration -> new FlatNode(environment, file, configuration));
+        } catch (ConfigurationException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the configuration for the node of an offer, without writing anything. */
+    static ConfigurationWizard.PendingFile prepare(
+            Environment environment, Path file, Path access, JoinOffer offer, FlatLink link) throws IOException {
+        Segment segment = ModelCodec.fromWire(offer.getSegment());
+        SortedMap<NodeId, Ipv4Address> nodes = new TreeMap<>();
+        offer.getNodesList().forEach(node -> nodes.put(new NodeId(node.getId()), Ipv4Address.parse(node.getAddress())));
+        SortedMap<IpFamily, IpAddress> routers = new TreeMap<>();
+        segment.networks().forEach(it -> it.router().ifPresent(router -> routers.put(router.family(), router)));
+        ConfigurationWizard.PendingFile pending = ConfigurationWizard.prepare(
+                file,
+                ConfigurationTemplate.shared(
+                        new NodeId(offer.getNode()), offer.getClusterId(), nodes, segment.name(), link.name(), routers, access));
+        Path log = environment.resolve(pending.configuration().log());
+        if (offer.getBootstrap() && StoppedLog.exists(log)) {
+            throw new IOException(
+                    "nothing was changed: %s holds the Raft log of an earlier cluster; stop that node and move the directory away"
+                            .formatted(log));
+        }
+        return pending;
+    }
+
+    /** Writes the node's files. The configuration comes last, so an interrupted command can be repeated. */
+    static FlatNode write(
+            Environment environment, ConfigurationWizard.PendingFile pending, CredentialFiles access, JoinOffer offer)
+            throws IOException {
+        var node = new FlatNode(environment, pending.file(), pending.configuration());
+        if (offer.getBootstrap()) {
+            InitialSegment.write(node.data(), ModelCodec.fromWire(offer.getSegment()));
+        } else {
+            JoinCommand.prepareLog(environment, pending.configuration());
+        }
+        access.write(offer);
+        new ConfigurationWizard(environment).write(pending);
+        access.finish();
+        return node;
+    }
+
+    private Path data() {
+        return environment.resolve(configuration.data());
+    }
+
+    /** Returns the segment of a cluster that has not formed yet. */
+    Optional<Segment> pendingSegment() throws IOException {
+        return InitialSegment.pending(data());
+    }
+
+    /** Returns the instructions for discarding this node, to end an error message. */
+    String startOver() {
+        return "To start over and lose this node's data: stop quorumlb-node, run 'lbnode setup --undo', and delete %s and %s"
+                .formatted(file.toAbsolutePath().resolveSibling("*"), configuration.data());
+    }
+
+    /** Returns the node's API. */
+    LocalNode api() throws IOException {
+        return new LocalNode(environment.resolve(configuration
+                .socket()
+                .orElseThrow(() -> new IOException(
+                        "%s turns the API socket off, which this command needs: remove 'socket: off' and restart the node"
+                                .formatted(file)))));
+    }
+
+    /** Starts the node unless it runs. Returns false, after printing the next step, if the operator has to do that. */
+    boolean start() throws IOException {
+        if (environment.control().start(file, configuration, environment.out()) || Files.exists(api().socket())) {
+            return true;
+        }
+        environment
+                .out()
+                .printf(
+                        "No systemd service runs this file. Next: run 'lbnode setup %1$s', start 'lbnode %1$s', and repeat this command.%n",
+                        file);
+        return false;
+    }
+}

@@ -1,0 +1,39 @@
+package io.quorumlb.node.cli;
+
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.config.NodeConfiguration;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.SortedMap;
+
+/** The steps of {@code init} and {@code join} that use the host's network and services. They need root. */
+interface HostControl {
+    /** The result of connecting to a TCP port. */
+    enum Port {
+        OPEN,
+        /** The connection was refused: nothing listens, or a firewall rejects it. */
+        CLOSED,
+        /** There was no response or an ICMP error: a firewall blocks the port, or the host is down. */
+        BLOCKED
+    }
+
+    /**
+     * Returns the MAC address of each target that answers ARP or NDP.
+     *
+     * @param senders the targets, each with the local address from which to query it
+     */
+    SortedMap<IpAddress, MacAddress> resolve(String interfaceName, SortedMap<IpAddress, IpAddress> senders)
+            throws IOException;
+
+    /** Connects to a port of another node and closes the connection again. */
+    Port connect(IpAddress address, int port);
+
+    /**
+     * Sets up the network and starts the node's services, now and at boot. Idempotent.
+     *
+     * @return false if this host has no service that runs the file
+     */
+    boolean start(Path file, NodeConfiguration configuration, PrintStream out) throws IOException;
+}

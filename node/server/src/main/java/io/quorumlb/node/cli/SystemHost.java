@@ -1,0 +1,63 @@
+package io.quorumlb.node.cli;
+
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.node.setup.NetworkSetup;
+import io.quorumlb.node.setup.Systemctl;
+import io.quorumlb.ovs.neighbour.AddressProbe;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+
+/** Controls the host that this process runs on. */
+final class SystemHost implements HostControl {
+    /** Exists if systemd is the host's service manager; see sd_booted(3). */
+    private static final Path SYSTEMD = Path.of("/run/systemd/system");
+
+    /** Long enough for one retransmitted SYN. */
+    private static final int CONNECT_MILLIS = 1500;
+
+    @Override
+    public SortedMap<IpAddress, MacAddress> resolve(String interfaceName, SortedMap<IpAddress, IpAddress> senders)
+            throws IOException {
+        return AddressProbe.resolve(interfaceName, senders);
+    }
+
+    @Override
+    public Port connect(IpAddress address, int port) {
+        try (var socket = new Socket()) {
+            socket.connect(new InetSocketAddress(InetAddress.getByAddress(address.bytes()), port), CONNECT_MILLIS);
+            return Port.OPEN;
+        } catch (ConnectException _) {
+            return Port.CLOSED;
+        } catch (IOException _) {
+            return Port.BLOCKED;
+        }
+    }
+
+    @Override
+    public boolean start(Path file, NodeConfiguration configuration, PrintStream out) throws IOException {
+        if (!Files.isDirectory(SYSTEMD) || !file.toAbsolutePath().normalize().equals(Path.of(NodeCommand.DEFAULT_FILE))) {
+            return false;
+        }
+        // The unit would do this too, but report a failure only in the journal.
+        var _ = new NetworkSetup(configuration.network(), out).apply();
+        try {
+            Systemctl.SYSTEM.enableAndStart(List.of("quorumlb-network.service", "quorumlb-node.service"));
+        } catch (IOException e) {
+            throw new IOException(
+                    "node %s did not start: %s\nSee 'journalctl -u quorumlb-network -u quorumlb-node', then repeat this command."
+                            .formatted(configuration.self(), e.getMessage()),
+                    e);
+        }
+        return true;
+    }
+}

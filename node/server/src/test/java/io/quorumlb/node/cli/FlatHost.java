@@ -1,0 +1,192 @@
+package io.quorumlb.node.cli;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
+import io.quorumlb.linux.Route;
+import io.quorumlb.net.InterfacePrefix;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.access.JoinOffers;
+import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.node.http.HttpEndpoint;
+import io.quorumlb.node.http.HttpLimits;
+import io.quorumlb.node.http.JoinOfferHandler;
+import io.quorumlb.node.http.LocalEndpoint;
+import io.quorumlb.node.json.HostNames;
+import io.quorumlb.node.json.JsonGateway;
+import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.GetClusterStatusResponse;
+import io.quorumlb.proto.v1.NodeReport;
+import io.quorumlb.proto.v1.NodeStatus;
+import io.quorumlb.proto.v1.OfferJoinResponse;
+import io.quorumlb.text.Pem;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+
+/**
+ * A host on a simulated flat network, with its own file system root. Its started node serves join offers on loopback
+ * and reports which other hosts have started, but runs no controller.
+ */
+final class FlatHost implements HostControl, AutoCloseable {
+    private final List<FlatHost> network;
+    private final Path root;
+    private final List<InterfacePrefix> addresses;
+    private final JoinOffers offers = new JoinOffers(() -> 0);
+    private Optional<LocalEndpoint> api = Optional.empty();
+    private Optional<HttpEndpoint> port = Optional.empty();
+
+    /** The ports that this host's firewall drops. */
+    final List<Integer> blocked = new ArrayList<>();
+
+    /** The exit code and the output of a command. */
+    record Result(int status, String output) {}
+
+    FlatHost(List<FlatHost> network, Path root, String... addresses) {
+        this.network = network;
+        this.root = root;
+        this.addresses = Arrays.stream(addresses).map(InterfacePrefix::parse).toList();
+        network.add(this);
+    }
+
+    Path path(String name) {
+        return root.resolve(name);
+    }
+
+    /** Runs {@code init} or {@code join}. The address of a started node is replaced by its loopback port. */
+    Result run(String line) {
+        for (FlatHost host : network) {
+            if (host.port.isPresent()) {
+                line = line.replace(
+                        "join %s/".formatted(host.addresses.getFirst().address()),
+                        "join 127.0.0.1:%d/"
+                                .formatted(host.port.get().listening().getFirst().getPort()));
+            }
+        }
+        var facts = new HostFacts(
+                "debian",
+                new TreeMap<>(Map.of("docker0", List.of(InterfacePrefix.parse("172.17.0.1/16")), "eth0", addresses)),
+                List.of(
+                        route("10.0.0.0/8", "192.0.2.2", 0),
+                        route("0.0.0.0/0", "192.0.2.3", 200),
+                        route("0.0.0.0/0", "192.0.2.1", 100),
+                        route("::/0", "fe80::1", 1024)));
+        var output = new ByteArrayOutputStream();
+        var print = new PrintStream(output, true, StandardCharsets.UTF_8);
+        int status = Main.run(
+                List.of("%s --access %s %s".formatted(line, path("access"), path("node.yaml")).split(" ")),
+                new Environment(print, print, Optional.empty(), () -> facts, this, root, _ -> {}));
+        return new Result(status, output.toString(StandardCharsets.UTF_8));
+    }
+
+    private static Route route(String destination, String router, int metric) {
+        return new Route("eth0", InterfacePrefix.parse(destination), Optional.of(IpAddress.parse(router)), metric);
+    }
+
+    private Optional<FlatHost> find(IpAddress address) {
+        return network.stream()
+                .filter(host -> host.addresses.stream().anyMatch(own -> own.address().equals(address)))
+                .findFirst();
+    }
+
+    @Override
+    public SortedMap<IpAddress, MacAddress> resolve(String interfaceName, SortedMap<IpAddress, IpAddress> senders) {
+        SortedMap<IpAddress, MacAddress> found = new TreeMap<>();
+        senders.keySet()
+                .forEach(target -> find(target)
+                        .filter(host -> !host.equals(this))
+                        .ifPresent(host -> found.put(target, new MacAddress(0x0200_0000_0000L + network.indexOf(host)))));
+        return found;
+    }
+
+    @Override
+    public Port connect(IpAddress address, int number) {
+        return find(address)
+                .filter(host -> !host.blocked.contains(number))
+                .map(host -> host.api.isPresent() ? Port.OPEN : Port.CLOSED)
+                .orElse(Port.BLOCKED);
+    }
+
+    @Override
+    public boolean start(Path file, NodeConfiguration configuration, PrintStream out) throws IOException {
+        if (api.isPresent()) {
+            return true;
+        }
+        var service = ServerServiceDefinition.builder(ControlServiceGrpc.SERVICE_NAME);
+        serve(service, ControlServiceGrpc.getGetClusterStatusMethod(), _ -> status(configuration));
+        serve(service, ControlServiceGrpc.getOfferJoinMethod(), request -> {
+            offers.put(request);
+            return OfferJoinResponse.newBuilder().setPort(JoinClient.PORT).setSeconds(900).build();
+        });
+        var gateway = new JoinOfferHandler(
+                (name, request) -> offers.take(name, "", request.header(JoinOfferHandler.ADDRESSES).orElse("")),
+                new JsonGateway(service.build(), new HostNames(new TreeSet<>(), HostNames.UnknownNames.REJECTED)));
+        api = Optional.of(LocalEndpoint.start(
+                Files.createDirectories(path("run/quorumlb")).resolve("api.sock"), "quorumlb", gateway, HttpLimits.DEFAULT));
+        port = Optional.of(HttpEndpoint.start(
+                new TreeSet<>(List.of(Ipv4Address.parse("127.0.0.1"))), 0, gateway, Optional.of(tls()), HttpLimits.DEFAULT));
+        return true;
+    }
+
+    private static <Q extends Message, R extends Message> void serve(
+            ServerServiceDefinition.Builder service, MethodDescriptor<Q, R> method, Function<Q, R> handler) {
+        service.addMethod(method, ServerCalls.asyncUnaryCall((request, response) -> {
+            response.onNext(handler.apply(request));
+            response.onCompleted();
+        }));
+    }
+
+    private GetClusterStatusResponse status(NodeConfiguration configuration) {
+        var status = GetClusterStatusResponse.newBuilder();
+        configuration.nodes().forEach((id, address) -> status.addNodes(NodeStatus.newBuilder()
+                .setNode(id.value())
+                .setReachable(find(address).flatMap(host -> host.api).isPresent())
+                .setReport(NodeReport.newBuilder().setLeader("n1"))));
+        return status.build();
+    }
+
+    private SSLContext tls() throws IOException {
+        try {
+            var store = KeyStore.getInstance("PKCS12");
+            store.load(null, null);
+            store.setKeyEntry(
+                    "node",
+                    Pem.key(Files.readAllBytes(path("access/node.key"))),
+                    new char[0],
+                    Pem.certificates(Files.readAllBytes(path("access/node.crt"))).toArray(Certificate[]::new));
+            var keys = KeyManagerFactory.getInstance("PKIX");
+            keys.init(store, new char[0]);
+            var context = SSLContext.getInstance("TLS");
+            context.init(keys.getKeyManagers(), null, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        api.ifPresent(LocalEndpoint::close);
+        port.ifPresent(HttpEndpoint::close);
+    }
+}
