@@ -62,7 +62,9 @@ test-all: test ## run test, test-long, test-package and test-client (about two h
 test-long: compile ## run the tests tagged "long"; TESTS="TraceIT FaultsIT" selects classes
 	@$(call run_tests,-T2 -Pcluster$(comma)long $(selection))
 
-test-package: package ## install, upgrade and purge the packages on Debian 12 and 13, under traffic (as root, half an hour)
+test-package: package ## install, upgrade and purge the packages on Debian 12 and 13, under traffic (as root, 45 minutes)
+	@packaging/test-flat bookworm
+	@packaging/test-flat trixie
 	@packaging/test
 	@packaging/test-upgrade
 	@packaging/test-upgrade first

@@ -1,4 +1,6 @@
-# Node configuration. It is the same on all nodes, except for 'node' and the addresses in 'links'.
+# For hosts with one interface and no BGP, 'lbnode init' and 'lbnode join' replace this file.
+#
+# Node configuration with dedicated interfaces and BGP. It is the same on all nodes, except for 'node' and the addresses in 'links'.
 # Validate it with: lbnode --check /etc/quorumlb/node.yaml    Then: lbnode setup && systemctl restart quorumlb-node
 
 # The ID of this node, one of cluster.nodes.

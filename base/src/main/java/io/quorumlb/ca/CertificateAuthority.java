@@ -1,11 +1,10 @@
 package io.quorumlb.ca;
 
-import java.security.KeyPairGenerator;
-import java.security.spec.ECGenParameterSpec;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
@@ -13,7 +12,7 @@ import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.EdECKey;
 import java.security.interfaces.RSAKey;
-import java.time.Instant;
+import java.security.spec.ECGenParameterSpec;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;

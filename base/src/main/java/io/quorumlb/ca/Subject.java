@@ -24,13 +24,12 @@ public record Subject(String name, CertificateUse use, List<String> hosts) {
      */
     public static Subject of(String name, CertificateUse use, List<String> addresses) {
         if (!use.allows(name)) {
-            throw new CaException(
-                    "NAME '%s' is not valid with --for %s; expected %s"
-                            .formatted(name, use.optionValue(), use.nameRule()));
+            throw new CaException("NAME '%s' is not valid with --for %s; expected %s"
+                    .formatted(name, use.optionValue(), use.nameRule()));
         }
         if (use != CertificateUse.NODE) {
             if (!addresses.isEmpty()) {
-                throw new CaException( "--address applies only to nodes; omit it with --for " + use.optionValue());
+                throw new CaException("--address applies only to nodes; omit it with --for " + use.optionValue());
             }
             return new Subject(name, use, List.of());
         }

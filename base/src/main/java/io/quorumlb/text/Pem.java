@@ -122,7 +122,9 @@ public final class Pem {
     /** Returns a PEM block with the given label, including the final newline. */
     public static String text(String label, byte[] content) {
         return "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
-                .formatted(label, Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(content));
+                .formatted(
+                        label,
+                        Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(content));
     }
 
     /** Returns a private key as an unencrypted PKCS #8 block. */

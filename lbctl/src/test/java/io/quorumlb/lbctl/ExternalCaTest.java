@@ -12,7 +12,6 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.node.peer.PeerAccess;
 import io.quorumlb.node.peer.PeerSettings;
 import io.quorumlb.text.Pem;
-import io.quorumlb.text.Pem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,8 +1,5 @@
 package io.quorumlb.lbctl;
 
-import io.quorumlb.proto.v1.ListSegmentsResponse;
-import io.quorumlb.proto.v1.Segment;
-import io.quorumlb.proto.v1.Gateway;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,12 +7,15 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.AddNodeRequest;
 import io.quorumlb.proto.v1.AddNodeResponse;
 import io.quorumlb.proto.v1.ClusterNode;
+import io.quorumlb.proto.v1.Gateway;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.JoinOffer;
 import io.quorumlb.proto.v1.ListNodesResponse;
+import io.quorumlb.proto.v1.ListSegmentsResponse;
 import io.quorumlb.proto.v1.OfferJoinRequest;
 import io.quorumlb.proto.v1.OfferJoinResponse;
 import io.quorumlb.proto.v1.ReplaceNodeResponse;
+import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.text.JoinToken;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,21 +105,29 @@ class NodeAddTest {
                 .addGateways(Gateway.newBuilder().setNode("n3").setAddress("192.0.2.16"))
                 .build();
         node.answers("ListNodes", ListNodesResponse.newBuilder().addNodes(N1).build())
-                .answers("ListSegments", ListSegmentsResponse.newBuilder().addSegments(lan).build())
+                .answers(
+                        "ListSegments",
+                        ListSegmentsResponse.newBuilder().addSegments(lan).build())
                 .answers("AddNode", AddNodeResponse.getDefaultInstance())
                 .answers("ReplaceNode", ReplaceNodeResponse.getDefaultInstance())
                 .answers("GetClusterStatus", GetClusterStatusResponse.getDefaultInstance())
-                .answers("OfferJoin", OfferJoinResponse.newBuilder().setNode("n1").build());
+                .answers(
+                        "OfferJoin",
+                        OfferJoinResponse.newBuilder().setNode("n1").build());
 
-        CommandResult added = CommandResult.at(node, "node add n4 --address 192.0.2.17 --ca " + ca).endsWith(ExitCode.SUCCESS);
-        Matcher command = Pattern.compile("lbnode join 192.0.2.11/(\\S+) --unused ADDRESS\n").matcher(added.err());
+        CommandResult added = CommandResult.at(node, "node add n4 --address 192.0.2.17 --ca " + ca)
+                .endsWith(ExitCode.SUCCESS);
+        Matcher command = Pattern.compile("lbnode join 192.0.2.11/(\\S+) --unused ADDRESS\n")
+                .matcher(added.err());
         assertTrue(command.find(), added::toString);
         var request = (OfferJoinRequest) node.requests().getLast();
         assertEquals("192.0.2.17", request.getAddress());
-        byte[] offer = new JoinToken(command.group(1)).decrypt(request.getLocked().toByteArray());
+        byte[] offer =
+                new JoinToken(command.group(1)).decrypt(request.getLocked().toByteArray());
         assertEquals(lan, JoinOffer.parseFrom(offer).getSegment());
 
-        CommandResult replaced = CommandResult.at(node, "node replace n3 --address 192.0.2.13 --ca " + ca).endsWith(ExitCode.SUCCESS);
+        CommandResult replaced = CommandResult.at(node, "node replace n3 --address 192.0.2.13 --ca " + ca)
+                .endsWith(ExitCode.SUCCESS);
         assertTrue(Pattern.compile("lbnode join \\S+\n").matcher(replaced.err()).find(), replaced::toString);
     }
 

@@ -1,14 +1,14 @@
 package io.quorumlb.ovs.neighbour;
 
-import java.net.NetworkInterface;
-import java.util.HexFormat;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.Poller;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.packet.NeighbourRequest;
 import java.io.IOException;
+import java.net.NetworkInterface;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -30,8 +30,8 @@ public final class AddressProbe {
      * @param senders the targets, each with the local address from which to query it
      * @throws IOException if a request cannot be sent, so that silence always means an unused address
      */
-    public static SortedMap<IpAddress, MacAddress> resolve(String interfaceName, SortedMap<IpAddress, IpAddress> senders)
-            throws IOException {
+    public static SortedMap<IpAddress, MacAddress> resolve(
+            String interfaceName, SortedMap<IpAddress, IpAddress> senders) throws IOException {
         MacAddress mac = macAddress(interfaceName);
         List<NeighbourRequest> requests = senders.entrySet().stream()
                 .map(it -> new NeighbourRequest(interfaceName, mac, it.getValue(), it.getKey()))
@@ -40,7 +40,11 @@ public final class AddressProbe {
         var sockets = new InterfaceSockets(interfaceName);
         try {
             for (int round = 0; round < ROUNDS && found.size() < senders.size(); round++) {
-                send(sockets, requests.stream().filter(it -> !found.containsKey(it.target())).toList());
+                send(
+                        sockets,
+                        requests.stream()
+                                .filter(it -> !found.containsKey(it.target()))
+                                .toList());
                 long end = System.nanoTime() + ROUND.toNanos();
                 long left = ROUND.toNanos();
                 while (left > 0) {

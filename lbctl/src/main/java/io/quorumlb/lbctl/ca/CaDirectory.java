@@ -26,10 +26,11 @@ record CaDirectory(Path directory) {
 
     /** Returns the given directory, or else the first default directory that holds a CA key. */
     static Optional<CaDirectory> find(Optional<Path> given) {
-        return given.map(CaDirectory::new).or(() -> Stream.of(DEFAULT, CertificateAuthority.NODE_DIRECTORY)
-                .map(name -> new CaDirectory(Path.of(name)))
-                .filter(candidate -> Files.exists(candidate.key()))
-                .findFirst());
+        return given.map(CaDirectory::new)
+                .or(() -> Stream.of(DEFAULT, CertificateAuthority.NODE_DIRECTORY)
+                        .map(name -> new CaDirectory(Path.of(name)))
+                        .filter(candidate -> Files.exists(candidate.key()))
+                        .findFirst());
     }
 
     /** Like {@link #find}, for a command that needs a CA: reading the result reports a missing one. */

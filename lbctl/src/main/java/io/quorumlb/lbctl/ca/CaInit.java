@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.ca;
 
-import io.quorumlb.ca.Validity;
 import io.quorumlb.ca.CertificateAuthority;
+import io.quorumlb.ca.Validity;
 import io.quorumlb.lbctl.file.AtomicFiles;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.run.CommandFailure;

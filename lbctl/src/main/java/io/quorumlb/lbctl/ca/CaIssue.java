@@ -1,15 +1,15 @@
 package io.quorumlb.lbctl.ca;
 
 import io.quorumlb.ca.CaException;
-import io.quorumlb.ca.SigningRequest;
-import io.quorumlb.ca.Validity;
-import io.quorumlb.ca.Subject;
-import io.quorumlb.ca.CertificateUse;
 import io.quorumlb.ca.CertificateAuthority;
-import io.quorumlb.lbctl.file.PemFile;
+import io.quorumlb.ca.CertificateUse;
+import io.quorumlb.ca.SigningRequest;
+import io.quorumlb.ca.Subject;
+import io.quorumlb.ca.Validity;
 import io.quorumlb.lbctl.file.AtomicFiles;
 import io.quorumlb.lbctl.file.AtomicFiles.NewFile;
 import io.quorumlb.lbctl.file.InputFile;
+import io.quorumlb.lbctl.file.PemFile;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;

@@ -1,9 +1,8 @@
 package io.quorumlb.lbctl.ca;
 
 import io.quorumlb.ca.CaException;
-import io.quorumlb.ca.Validity;
 import io.quorumlb.ca.CertificateAuthority;
-import java.util.Optional;
+import io.quorumlb.ca.Validity;
 import io.quorumlb.lbctl.file.AtomicFiles;
 import io.quorumlb.lbctl.file.AtomicFiles.NewFile;
 import io.quorumlb.lbctl.file.InputFile;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

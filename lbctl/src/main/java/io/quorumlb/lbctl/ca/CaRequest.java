@@ -1,8 +1,8 @@
 package io.quorumlb.lbctl.ca;
 
+import io.quorumlb.ca.CertificateAuthority;
 import io.quorumlb.ca.SigningRequest;
 import io.quorumlb.ca.Subject;
-import io.quorumlb.ca.CertificateAuthority;
 import io.quorumlb.lbctl.file.AtomicFiles;
 import io.quorumlb.lbctl.file.AtomicFiles.NewFile;
 import io.quorumlb.lbctl.file.AtomicFiles.Readers;

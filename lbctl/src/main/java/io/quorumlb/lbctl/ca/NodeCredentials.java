@@ -1,9 +1,9 @@
 package io.quorumlb.lbctl.ca;
 
-import io.quorumlb.ca.Validity;
-import io.quorumlb.ca.Subject;
-import io.quorumlb.ca.CertificateUse;
 import io.quorumlb.ca.CertificateAuthority;
+import io.quorumlb.ca.CertificateUse;
+import io.quorumlb.ca.Subject;
+import io.quorumlb.ca.Validity;
 import io.quorumlb.lbctl.file.AtomicFiles;
 import io.quorumlb.lbctl.file.AtomicFiles.NewFile;
 import io.quorumlb.lbctl.file.InputFile;
@@ -27,7 +27,7 @@ public record NodeCredentials(NewFile certificate, NewFile key, NewFile authorit
     /** Help text of the option that names the CA's directory. */
     public static final String OPTION_HELP =
             "Directory of the CA that issues the node's certificate and keeps it for 'ca renew'. "
- + CaDirectory.DEFAULT_HELP;
+                    + CaDirectory.DEFAULT_HELP;
 
     /**
      * Issues a certificate for a node without writing it. Reuses a saved key for the same node and address, because a

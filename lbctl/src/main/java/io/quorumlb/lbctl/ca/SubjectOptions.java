@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.ca;
 
-import io.quorumlb.ca.Subject;
 import io.quorumlb.ca.CertificateUse;
+import io.quorumlb.ca.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;

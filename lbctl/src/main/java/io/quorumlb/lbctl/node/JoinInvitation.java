@@ -1,23 +1,23 @@
 package io.quorumlb.lbctl.node;
 
-import io.quorumlb.ca.CertificateAuthority;
-import io.quorumlb.net.IpAddress;
-import io.quorumlb.net.InterfacePrefix;
-import io.quorumlb.proto.v1.Segment;
-import io.quorumlb.proto.v1.ListSegmentsRequest;
 import com.google.protobuf.ByteString;
+import io.quorumlb.ca.CertificateAuthority;
 import io.quorumlb.lbctl.ca.NodeCredentials;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.PagedList;
 import io.quorumlb.lbctl.session.Session;
+import io.quorumlb.net.InterfacePrefix;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.ClusterNode;
 import io.quorumlb.proto.v1.GetClusterStatusRequest;
 import io.quorumlb.proto.v1.JoinOffer;
 import io.quorumlb.proto.v1.ListNodesRequest;
 import io.quorumlb.proto.v1.ListNodesResponse;
+import io.quorumlb.proto.v1.ListSegmentsRequest;
 import io.quorumlb.proto.v1.OfferJoinRequest;
 import io.quorumlb.proto.v1.OfferJoinResponse;
+import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.text.JoinToken;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -88,13 +88,19 @@ final class JoinInvitation {
                         "the responding node %s is not a member of the cluster".formatted(stored.getNode())));
         String port = stored.getPort() == 0 || stored.getPort() == DEFAULT_PORT ? "" : ":" + stored.getPort();
         session.report("next, run on the new host within %d minutes: lbnode join %s/%s%s"
-                .formatted(TimeUnit.SECONDS.toMinutes(stored.getSeconds()), server + port, token, options(node, shared)));
+                .formatted(
+                        TimeUnit.SECONDS.toMinutes(stored.getSeconds()), server + port, token, options(node, shared)));
     }
 
     /** Returns the segment that contains a node's address. Only a shared interface can carry both. */
     private Optional<Segment> segmentOf(String address) {
         IpAddress own = IpAddress.parse(address);
-        return session.read(PagedList.single(stub -> stub.listSegments(ListSegmentsRequest.newBuilder().setPageSize(PAGE_SIZE_MAX).build()))).getSegmentsList().stream()
+        return session
+                .read(PagedList.single(stub -> stub.listSegments(ListSegmentsRequest.newBuilder()
+                        .setPageSize(PAGE_SIZE_MAX)
+                        .build())))
+                .getSegmentsList()
+                .stream()
                 .filter(segment -> !segment.getPrefix().isEmpty()
                         && InterfacePrefix.parse(segment.getPrefix()).contains(own))
                 .findFirst();
@@ -105,7 +111,8 @@ final class JoinInvitation {
         if (shared.isEmpty()) {
             return " " + NETWORK_OPTIONS;
         }
-        if (shared.get().getGatewaysList().stream().anyMatch(gateway -> gateway.getNode().equals(node))) {
+        if (shared.get().getGatewaysList().stream()
+                .anyMatch(gateway -> gateway.getNode().equals(node))) {
             return "";
         }
         return shared.get().getPrefix6().isEmpty() ? " --unused ADDRESS" : " --unused ADDRESS,ADDRESS6";

@@ -1,10 +1,10 @@
 package io.quorumlb.node.setup;
 
-import java.util.List;
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Runs {@code systemctl}, for {@code lbnode setup}, {@code init} and {@code join}. A running controller starts no processes.
@@ -36,7 +36,8 @@ public record Systemctl(String program) {
     }
 
     private void run(List<String> arguments) throws IOException {
-        Process process = new ProcessBuilder(Stream.concat(Stream.of(program, "--no-ask-password"), arguments.stream()).toList())
+        Process process = new ProcessBuilder(Stream.concat(Stream.of(program, "--no-ask-password"), arguments.stream())
+                        .toList())
                 .redirectErrorStream(true)
                 .start();
         try (InputStream output = process.getInputStream()) {

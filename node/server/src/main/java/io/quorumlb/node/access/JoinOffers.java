@@ -1,13 +1,11 @@
 package io.quorumlb.node.access;
 
-import io.quorumlb.net.Ipv4Address;
-import java.util.NoSuchElementException;
-import java.util.Objects;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.WireEnums;
+import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.OfferJoinRequest;
 import java.time.Duration;
@@ -15,6 +13,8 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
@@ -87,7 +87,9 @@ public final class JoinOffers {
             throw new IllegalArgumentException(
                     "locked has %d bytes, expected 1..%d".formatted(encrypted.size(), BYTES_MAX));
         }
-        String host = request.getAddress().isEmpty() ? "" : Ipv4Address.parse(request.getAddress()).toString();
+        String host = request.getAddress().isEmpty()
+                ? ""
+                : Ipv4Address.parse(request.getAddress()).toString();
         var offer = new Offer(nanoTime.getAsLong(), awaited(request.getNode()), encrypted);
         expire();
         // A retried call must not revive an offer that was served.

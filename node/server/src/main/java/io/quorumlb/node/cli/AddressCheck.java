@@ -40,8 +40,8 @@ final class AddressCheck {
             Stream.of(unused, peers, routers)
                     .<IpAddress>flatMap(Collection::stream)
                     .filter(target -> target.family() == prefix.family())
-                    .forEach(target ->
-                            senders.put(target, link.addressIn(prefix).orElseThrow()));
+                    .forEach(
+                            target -> senders.put(target, link.addressIn(prefix).orElseThrow()));
         }
         SortedMap<IpAddress, MacAddress> answers = environment.control().resolve(link.name(), senders);
         List<IpAddress> local = environment.host().get().addresses();

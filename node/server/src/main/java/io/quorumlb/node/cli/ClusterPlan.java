@@ -76,7 +76,8 @@ record ClusterPlan(SequencedMap<NodeId, Ipv4Address> nodes, FlatLink link, Segme
             var id = new NodeId(sign < 0 ? "n" + (nodes.size() + 1) : entry.substring(0, sign));
             Ipv4Address address = ValueParsers.hostAddress(entry.substring(sign + 1));
             if (nodes.containsValue(address) || nodes.containsKey(id)) {
-                throw new IllegalArgumentException("%s is listed twice".formatted(nodes.containsKey(id) ? id : address));
+                throw new IllegalArgumentException(
+                        "%s is listed twice".formatted(nodes.containsKey(id) ? id : address));
             }
             nodes.put(id, address);
         }

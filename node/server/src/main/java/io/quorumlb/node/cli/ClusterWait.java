@@ -112,10 +112,12 @@ final class ClusterWait {
     }
 
     private void requireOpen(Ipv4Address address) throws IOException {
-        for (int port : List.of(configuration.ports().raft(), configuration.ports().peer())) {
+        for (int port :
+                List.of(configuration.ports().raft(), configuration.ports().peer())) {
             if (control.connect(address, port) != Port.OPEN) {
-                throw new IOException("the node at %s runs, but this host cannot connect to its port %d: %s, then repeat this command"
-                        .formatted(address, port, allow(address.toString())));
+                throw new IOException(
+                        "the node at %s runs, but this host cannot connect to its port %d: %s, then repeat this command"
+                                .formatted(address, port, allow(address.toString())));
             }
         }
     }

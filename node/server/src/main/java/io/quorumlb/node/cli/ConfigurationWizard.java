@@ -1,9 +1,9 @@
 package io.quorumlb.node.cli;
 
-import io.quorumlb.node.config.ConfigurationTemplate;
 import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.node.config.ConfigurationException;
 import io.quorumlb.node.config.ConfigurationFile;
+import io.quorumlb.node.config.ConfigurationTemplate;
 import io.quorumlb.node.config.NodeConfiguration;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -47,7 +47,7 @@ record Environment(
                         .filter(Console::isTerminal)
                         .map(console -> new BufferedReader(console.reader())),
                 HostFacts::read,
- new SystemHost(),
+                new SystemHost(),
                 Path.of("/"),
                 // Wall-clock time grows between starts. If the clock was set back, peers report the higher
                 // incarnation and the node moves above it.

@@ -103,7 +103,8 @@ final class FlatInit {
                 environment.host().get());
         if (!value(InitFlag.NODE, NodeId::new).orElse(plan.self()).equals(plan.self())) {
             throw new IllegalArgumentException(
-                    "--node: this host is node %s; to name the nodes, write --nodes ID=ADDRESS,...".formatted(plan.self()));
+                    "--node: this host is node %s; to name the nodes, write --nodes ID=ADDRESS,..."
+                            .formatted(plan.self()));
         }
         var access =
                 new CredentialFiles(value(InitFlag.ACCESS, ValueParsers::path).orElse(InitAnswers.DEFAULT_ACCESS));
@@ -118,7 +119,10 @@ final class FlatInit {
         access.requireWritable();
         AddressCheck.require(environment, plan.link(), plan.segment(), unused, plan.peers());
         for (Ipv4Address peer : plan.peers()) {
-            if (environment.control().connect(peer, pending.configuration().ports().peer()) == Port.OPEN) {
+            if (environment
+                            .control()
+                            .connect(peer, pending.configuration().ports().peer())
+                    == Port.OPEN) {
                 throw new IOException(
                         "nothing was changed: %s already runs a node; to join its cluster, run the 'lbnode join' command that 'lbnode init' or 'lbctl node add' prints there"
                                 .formatted(peer));
@@ -194,10 +198,8 @@ final class FlatInit {
 
     /** Returns the part of a join offer that is the same for all nodes. */
     private static JoinOffer offer(String cluster, Map<NodeId, Ipv4Address> nodes, Segment segment) {
-        var offer = JoinOffer.newBuilder()
-                .setClusterId(cluster)
-                .setBootstrap(true)
-                .setSegment(ModelCodec.toWire(segment));
+        var offer =
+                JoinOffer.newBuilder().setClusterId(cluster).setBootstrap(true).setSegment(ModelCodec.toWire(segment));
         nodes.forEach((id, address) ->
                 offer.addNodes(ClusterNode.newBuilder().setId(id.value()).setAddress(address.toString())));
         return offer.build();
@@ -217,7 +219,8 @@ final class FlatInit {
                             ControlServiceGrpc.getOfferJoinMethod(),
                             OfferJoinRequest.newBuilder()
                                     .setName(token.name())
-                                    .setAddress(String.valueOf(configuration.nodes().get(id)))
+                                    .setAddress(
+                                            String.valueOf(configuration.nodes().get(id)))
                                     .setLocked(ByteString.copyFrom(token.encrypt(offer)))
                                     .build());
         }

@@ -58,11 +58,14 @@ record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unu
     /** Continues on a host that an earlier command configured. */
     ExitCode resume(FlatNode node) throws IOException, InterruptedException {
         NodeConfiguration configuration = node.configuration();
-        String already = "this host is already node %s of cluster %s".formatted(configuration.self(), configuration.clusterId());
+        String already =
+                "this host is already node %s of cluster %s".formatted(configuration.self(), configuration.clusterId());
         if (inviter.host().equals(configuration.address().toString())) {
-            throw new IOException("%s, and has issued the token: run the command on the hosts that join".formatted(already));
+            throw new IOException(
+                    "%s, and has issued the token: run the command on the hosts that join".formatted(already));
         }
-        if (configuration.access() instanceof AccessSettings.Secured secured && !inviter.isSignedBy(secured.clientCa())) {
+        if (configuration.access() instanceof AccessSettings.Secured secured
+                && !inviter.isSignedBy(secured.clientCa())) {
             throw new IOException("nothing was changed: %s, and %s belongs to a cluster with another CA. %s"
                     .formatted(already, inviter.host(), node.startOver()));
         }
@@ -73,8 +76,9 @@ record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unu
     private FlatLink link(Ipv4Address address, Segment segment) throws IOException {
         HostFacts host = environment.host().get();
         FlatLink link = FlatLink.of(host, address)
-                .orElseThrow(() -> new IOException("nothing was changed: the token is for the host %s, but this host has %s"
-                        .formatted(address, host.addresses())));
+                .orElseThrow(
+                        () -> new IOException("nothing was changed: the token is for the host %s, but this host has %s"
+                                .formatted(address, host.addresses())));
         for (Segment.Network network : segment.networks()) {
             IpPrefix prefix = network.prefix();
             if (!link.addressIn(prefix).flatMap(link::subnet).equals(Optional.of(prefix))) {
@@ -108,7 +112,10 @@ record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unu
     private void requireUnused(FlatLink link, Segment segment) throws IOException {
         List<IpPrefix> prefixes =
                 segment.networks().stream().map(Segment.Network::prefix).toList();
-        if (!unused.stream().sorted().map(IpAddress::family).toList()
+        if (!unused.stream()
+                .sorted()
+                .map(IpAddress::family)
+                .toList()
                 .equals(prefixes.stream().map(IpPrefix::family).toList())) {
             throw new IllegalArgumentException(
                     "--unused: expected one unused address in %s, from which this node connects to members"
@@ -164,7 +171,9 @@ record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unu
                             e);
                 }
             } else if (!segment.gateways(self).containsAll(unused)) {
-                environment.out().printf("warning: --unused is ignored; node %s has %s%n", self, segment.gateways(self));
+                environment
+                        .out()
+                        .printf("warning: --unused is ignored; node %s has %s%n", self, segment.gateways(self));
             }
         }
     }

@@ -44,7 +44,13 @@ record FlatNode(Environment environment, Path file, NodeConfiguration configurat
         ConfigurationWizard.PendingFile pending = ConfigurationWizard.prepare(
                 file,
                 ConfigurationTemplate.shared(
-                        new NodeId(offer.getNode()), offer.getClusterId(), nodes, segment.name(), link.name(), routers, access));
+                        new NodeId(offer.getNode()),
+                        offer.getClusterId(),
+                        nodes,
+                        segment.name(),
+                        link.name(),
+                        routers,
+                        access));
         Path log = environment.resolve(pending.configuration().log());
         if (offer.getBootstrap() && StoppedLog.exists(log)) {
             throw new IOException(

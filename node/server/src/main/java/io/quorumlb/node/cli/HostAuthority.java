@@ -51,7 +51,10 @@ record HostAuthority(Path directory) {
                 String name = node.getKey().value();
                 KeyPair pair = CertificateAuthority.newKey();
                 X509Certificate issued = authority.issue(
-                        Subject.of(name, CertificateUse.NODE, List.of(node.getValue().toString())),
+                        Subject.of(
+                                name,
+                                CertificateUse.NODE,
+                                List.of(node.getValue().toString())),
                         pair.getPublic(),
                         Validity.ofDays(now, Validity.CERTIFICATE_DAYS));
                 Path own = directory.resolve(name);

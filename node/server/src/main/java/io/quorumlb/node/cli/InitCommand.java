@@ -1,16 +1,16 @@
 package io.quorumlb.node.cli;
 
-import java.util.List;
-import java.util.ArrayList;
-import picocli.CommandLine.Option;
 import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.config.NodeConfiguration;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 

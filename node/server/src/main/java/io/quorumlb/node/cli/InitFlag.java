@@ -13,7 +13,11 @@ import picocli.CommandLine.Model.OptionSpec;
 enum InitFlag {
     NODE("--node", "ID", "ID of this node", "Default: the host name."),
     CLUSTER("--cluster", "NAME", "Cluster name, the same on all nodes", "Default: lb."),
-    NODES("--nodes", "ID=ADDRESS,...", "All nodes, with the addresses at which they reach each other", "With --unused, the IDs are optional (n1, n2, ...) and this host comes first."),
+    NODES(
+            "--nodes",
+            "ID=ADDRESS,...",
+            "All nodes, with the addresses at which they reach each other",
+            "With --unused, the IDs are optional (n1, n2, ...) and this host comes first."),
     UPLINK(
             "--uplink",
             "INTERFACE=ADDRESS/LENGTH,...",

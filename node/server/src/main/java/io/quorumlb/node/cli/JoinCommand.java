@@ -1,10 +1,6 @@
 package io.quorumlb.node.cli;
 
-import java.util.Optional;
-import java.util.ArrayList;
-import picocli.CommandLine.Option;
 import io.quorumlb.consensus.raft.LogStart;
-import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.config.ValueParsers;
 import io.quorumlb.node.runtime.LogDirectory;
@@ -12,19 +8,18 @@ import io.quorumlb.proto.v1.JoinOffer;
 import io.quorumlb.text.JoinToken;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -72,7 +67,8 @@ final class JoinCommand implements NodeCommand {
     @Override
     public ExitCode run(Environment environment) throws IOException, InterruptedException {
         if (!target.contains("/")) {
-            throw new IllegalArgumentException("expected ADDRESS/TOKEN, as printed by 'lbnode init' or 'lbctl node add'");
+            throw new IllegalArgumentException(
+                    "expected ADDRESS/TOKEN, as printed by 'lbnode init' or 'lbctl node add'");
         }
         int slash = target.lastIndexOf('/');
         var token = new JoinToken(target.substring(slash + 1));
@@ -84,17 +80,20 @@ final class JoinCommand implements NodeCommand {
         if (existing.isPresent() && !dedicated) {
             return flat.resume(existing.get());
         }
-        var access = new CredentialFiles(ValueParsers.path(
-                given.getOrDefault(InitFlag.ACCESS, List.of(InitAnswers.DEFAULT_ACCESS.toString()))
+        var access = new CredentialFiles(
+                ValueParsers.path(given.getOrDefault(InitFlag.ACCESS, List.of(InitAnswers.DEFAULT_ACCESS.toString()))
                         .getLast()));
         access.requireWritable();
         JoinOffer offer = inviter.fetch(token, environment.host().get().addresses(), access.offer());
         if (offer.getBootstrap() || (offer.hasSegment() && !dedicated)) {
-            given.keySet().stream().filter(flag -> flag != InitFlag.ACCESS).findFirst().ifPresent(flag -> {
-                throw new IllegalArgumentException(
-                        "%s does not apply: this cluster is on a flat network, and the token supplies the settings"
-                                .formatted(flag.flag()));
-            });
+            given.keySet().stream()
+                    .filter(flag -> flag != InitFlag.ACCESS)
+                    .findFirst()
+                    .ifPresent(flag -> {
+                        throw new IllegalArgumentException(
+                                "%s does not apply: this cluster is on a flat network, and the token supplies the settings"
+                                        .formatted(flag.flag()));
+                    });
             return flat.join(offer, file, access);
         }
         if (!unused.isEmpty()) {

@@ -45,7 +45,8 @@ final class SystemHost implements HostControl {
 
     @Override
     public boolean start(Path file, NodeConfiguration configuration, PrintStream out) throws IOException {
-        if (!Files.isDirectory(SYSTEMD) || !file.toAbsolutePath().normalize().equals(Path.of(NodeCommand.DEFAULT_FILE))) {
+        if (!Files.isDirectory(SYSTEMD)
+                || !file.toAbsolutePath().normalize().equals(Path.of(NodeCommand.DEFAULT_FILE))) {
             return false;
         }
         // The unit would do this too, but report a failure only in the journal.

@@ -85,7 +85,10 @@ final class HttpPorts implements AutoCloseable {
                 configuration.hostNames(),
                 access.loopbackOnly() ? HostNames.UnknownNames.REJECTED : HostNames.UnknownNames.SERVED);
         Function<Request, Response> gateway = new JoinOfferHandler(
-                (name, request) -> offers.take(name, String.valueOf(request.from()), request.header(JoinOfferHandler.ADDRESSES).orElse("")),
+                (name, request) -> offers.take(
+                        name,
+                        String.valueOf(request.from()),
+                        request.header(JoinOfferHandler.ADDRESSES).orElse("")),
                 new WebUi(new JsonGateway(control, names)));
         local = Optional.of(LocalApi.start(configuration, access.tls().isPresent() ? "https" : "http", gateway));
         open.add(HttpEndpoint.start(

@@ -1,12 +1,10 @@
 package io.quorumlb.node.runtime;
 
-import io.quorumlb.consensus.machine.ClusterState;
-import java.util.function.Function;
-import java.util.concurrent.Future;
 import com.google.protobuf.util.JsonFormat;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.log.ReplicatedLog;
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.model.Segment;
@@ -20,7 +18,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +71,8 @@ public final class InitialSegment implements AutoCloseable {
             Optional<Segment> segment = pending(data);
             while (segment.isPresent()) {
                 NodeState current = state.get();
-                boolean leads = current.leadership() instanceof Leadership.Leading && current.log().caughtUp();
+                boolean leads = current.leadership() instanceof Leadership.Leading
+                        && current.log().caughtUp();
                 if (step(data, segment.get(), current.cluster(), leads, log::propose)) {
                     return;
                 }
@@ -85,7 +86,12 @@ public final class InitialSegment implements AutoCloseable {
     }
 
     /** Proposes the segment if that is this node's turn. Returns true when nothing is left to do. */
-    static boolean step(Path data, Segment segment, ClusterState cluster, boolean leads, Function<Command, Future<ProposeOutcome>> propose)
+    static boolean step(
+            Path data,
+            Segment segment,
+            ClusterState cluster,
+            boolean leads,
+            Function<Command, Future<ProposeOutcome>> propose)
             throws IOException, InterruptedException, ExecutionException {
         if (cluster.lastIds().segment() > 0) {
             Files.deleteIfExists(data.resolve(FILE));

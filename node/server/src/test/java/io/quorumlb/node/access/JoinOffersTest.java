@@ -1,7 +1,5 @@
 package io.quorumlb.node.access;
 
-import java.util.NoSuchElementException;
-import java.util.concurrent.atomic.AtomicLong;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -17,7 +15,9 @@ import io.quorumlb.proto.v1.OfferJoinRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,7 +88,10 @@ class JoinOffersTest {
     @Test
     void oneTokenServesEachOfItsHostsOnce() {
         offers.put(offer("").toBuilder().setAddress("192.0.2.12").build());
-        offers.put(offer("").toBuilder().setAddress("192.0.2.13").setLocked(ByteString.copyFrom(new byte[] {8})).build());
+        offers.put(offer("").toBuilder()
+                .setAddress("192.0.2.13")
+                .setLocked(ByteString.copyFrom(new byte[] {8}))
+                .build());
         assertTrue(rejection("192.0.2.1,192.0.2.120").endsWith("run the command on 192.0.2.12 or 192.0.2.13"));
         assertArrayEquals(new byte[] {8}, offers.take(NAME, CLIENT, "10.0.0.1,192.0.2.13"));
         assertEquals("the join token was already used", rejection("192.0.2.13"));
@@ -104,6 +107,7 @@ class JoinOffersTest {
     }
 
     private String rejection(String hosts) {
-        return String.valueOf(assertThrows(NoSuchElementException.class, () -> offers.take(NAME, CLIENT, hosts)).getMessage());
+        return String.valueOf(assertThrows(NoSuchElementException.class, () -> offers.take(NAME, CLIENT, hosts))
+                .getMessage());
     }
 }

@@ -80,7 +80,8 @@ final class FlatHost implements HostControl, AutoCloseable {
                 line = line.replace(
                         "join %s/".formatted(host.addresses.getFirst().address()),
                         "join 127.0.0.1:%d/"
-                                .formatted(host.port.get().listening().getFirst().getPort()));
+                                .formatted(
+                                        host.port.get().listening().getFirst().getPort()));
             }
         }
         var facts = new HostFacts(
@@ -94,7 +95,9 @@ final class FlatHost implements HostControl, AutoCloseable {
         var output = new ByteArrayOutputStream();
         var print = new PrintStream(output, true, StandardCharsets.UTF_8);
         int status = Main.run(
-                List.of("%s --access %s %s".formatted(line, path("access"), path("node.yaml")).split(" ")),
+                List.of("%s --access %s %s"
+                        .formatted(line, path("access"), path("node.yaml"))
+                        .split(" ")),
                 new Environment(print, print, Optional.empty(), () -> facts, this, root, _ -> {}));
         return new Result(status, output.toString(StandardCharsets.UTF_8));
     }
@@ -105,7 +108,8 @@ final class FlatHost implements HostControl, AutoCloseable {
 
     private Optional<FlatHost> find(IpAddress address) {
         return network.stream()
-                .filter(host -> host.addresses.stream().anyMatch(own -> own.address().equals(address)))
+                .filter(host ->
+                        host.addresses.stream().anyMatch(own -> own.address().equals(address)))
                 .findFirst();
     }
 
@@ -115,7 +119,8 @@ final class FlatHost implements HostControl, AutoCloseable {
         senders.keySet()
                 .forEach(target -> find(target)
                         .filter(host -> !host.equals(this))
-                        .ifPresent(host -> found.put(target, new MacAddress(0x0200_0000_0000L + network.indexOf(host)))));
+                        .ifPresent(
+                                host -> found.put(target, new MacAddress(0x0200_0000_0000L + network.indexOf(host)))));
         return found;
     }
 
@@ -136,15 +141,26 @@ final class FlatHost implements HostControl, AutoCloseable {
         serve(service, ControlServiceGrpc.getGetClusterStatusMethod(), _ -> status(configuration));
         serve(service, ControlServiceGrpc.getOfferJoinMethod(), request -> {
             offers.put(request);
-            return OfferJoinResponse.newBuilder().setPort(JoinClient.PORT).setSeconds(900).build();
+            return OfferJoinResponse.newBuilder()
+                    .setPort(JoinClient.PORT)
+                    .setSeconds(900)
+                    .build();
         });
         var gateway = new JoinOfferHandler(
-                (name, request) -> offers.take(name, "", request.header(JoinOfferHandler.ADDRESSES).orElse("")),
+                (name, request) -> offers.take(
+                        name, "", request.header(JoinOfferHandler.ADDRESSES).orElse("")),
                 new JsonGateway(service.build(), new HostNames(new TreeSet<>(), HostNames.UnknownNames.REJECTED)));
         api = Optional.of(LocalEndpoint.start(
-                Files.createDirectories(path("run/quorumlb")).resolve("api.sock"), "quorumlb", gateway, HttpLimits.DEFAULT));
+                Files.createDirectories(path("run/quorumlb")).resolve("api.sock"),
+                "quorumlb",
+                gateway,
+                HttpLimits.DEFAULT));
         port = Optional.of(HttpEndpoint.start(
-                new TreeSet<>(List.of(Ipv4Address.parse("127.0.0.1"))), 0, gateway, Optional.of(tls()), HttpLimits.DEFAULT));
+                new TreeSet<>(List.of(Ipv4Address.parse("127.0.0.1"))),
+                0,
+                gateway,
+                Optional.of(tls()),
+                HttpLimits.DEFAULT));
         return true;
     }
 
@@ -158,10 +174,12 @@ final class FlatHost implements HostControl, AutoCloseable {
 
     private GetClusterStatusResponse status(NodeConfiguration configuration) {
         var status = GetClusterStatusResponse.newBuilder();
-        configuration.nodes().forEach((id, address) -> status.addNodes(NodeStatus.newBuilder()
-                .setNode(id.value())
-                .setReachable(find(address).flatMap(host -> host.api).isPresent())
-                .setReport(NodeReport.newBuilder().setLeader("n1"))));
+        configuration
+                .nodes()
+                .forEach((id, address) -> status.addNodes(NodeStatus.newBuilder()
+                        .setNode(id.value())
+                        .setReachable(find(address).flatMap(host -> host.api).isPresent())
+                        .setReport(NodeReport.newBuilder().setLeader("n1"))));
         return status.build();
     }
 
@@ -173,7 +191,8 @@ final class FlatHost implements HostControl, AutoCloseable {
                     "node",
                     Pem.key(Files.readAllBytes(path("access/node.key"))),
                     new char[0],
-                    Pem.certificates(Files.readAllBytes(path("access/node.crt"))).toArray(Certificate[]::new));
+                    Pem.certificates(Files.readAllBytes(path("access/node.crt")))
+                            .toArray(Certificate[]::new));
             var keys = KeyManagerFactory.getInstance("PKIX");
             keys.init(store, new char[0]);
             var context = SSLContext.getInstance("TLS");

@@ -78,7 +78,8 @@ class FlatStartTest {
 
     /** Runs {@code init} and returns the printed command. */
     private static String invite(FlatHost host, String line, String hosts) {
-        Matcher join = Pattern.compile("  lbnode (join \\S+)\n").matcher(expect(host, line, 0, "as root on %s:".formatted(hosts)));
+        Matcher join = Pattern.compile("  lbnode (join \\S+)\n")
+                .matcher(expect(host, line, 0, "as root on %s:".formatted(hosts)));
         assertTrue(join.find());
         return join.group(1);
     }
@@ -109,7 +110,8 @@ class FlatStartTest {
         assertEquals("192.0.2.0/24, 2001:db8::/64", segment.prefixes());
         assertEquals(Optional.of(IpAddress.parse("192.0.2.1")), segment.router(IpFamily.IPV4));
         assertEquals(Optional.of(IpAddress.parse("fe80::1")), segment.router(IpFamily.IPV6));
-        assertEquals("[192.0.2.16, 2001:db8::14]", segment.gateways(new NodeId("n1")).toString());
+        assertEquals(
+                "[192.0.2.16, 2001:db8::14]", segment.gateways(new NodeId("n1")).toString());
         assertEquals(Optional.empty(), LogDirectory.prepared(second.path("var/lib/quorumlb/raft")), "it bootstraps");
 
         X509Certificate issued = certificate(second.path("access/node.crt"));
@@ -185,7 +187,11 @@ class FlatStartTest {
         var narrow = new FlatHost(network, third.path(""), "192.0.2.13/25", "2001:db8::13/64");
         expect(narrow, join, 1, "the cluster's subnet is 192.0.2.0/24");
         network.remove(narrow);
-        expect(new FlatHost(network, third.path(""), "192.0.2.13/24", "2001:db8::13/64"), join, 0, "Node n3 is running");
+        expect(
+                new FlatHost(network, third.path(""), "192.0.2.13/24", "2001:db8::13/64"),
+                join,
+                0,
+                "Node n3 is running");
     }
 
     @Test
@@ -198,7 +204,11 @@ class FlatStartTest {
     @Test
     void secondClusterIsNeitherCreatedNorJoined() {
         String join = init(INIT);
-        expect(second, "init --nodes 192.0.2.12,192.0.2.11 --unused 192.0.2.31,192.0.2.32", 1, "192.0.2.11 already runs a node");
+        expect(
+                second,
+                "init --nodes 192.0.2.12,192.0.2.11 --unused 192.0.2.31,192.0.2.32",
+                1,
+                "192.0.2.11 already runs a node");
         var _ = invite(second, "init --nodes 192.0.2.12,192.0.2.21 --unused 192.0.2.31,192.0.2.32", "192.0.2.21");
         expect(second, join, 1, "belongs to a cluster with another CA");
     }
@@ -228,10 +238,18 @@ class FlatStartTest {
     void waitNamesWhatTheClusterLacks() throws Exception {
         expect(second, init(INIT), 0, "Node n2 is running");
         var environment = new Environment(
-                System.out, System.err, Optional.empty(), () -> TestEnvironment.UNKNOWN_HOST, second, second.path(""), _ -> {});
-        var wait = new ClusterWait(FlatNode.existing(environment, second.path("node.yaml")).orElseThrow());
+                System.out,
+                System.err,
+                Optional.empty(),
+                () -> TestEnvironment.UNKNOWN_HOST,
+                second,
+                second.path(""),
+                _ -> {});
+        var wait = new ClusterWait(
+                FlatNode.existing(environment, second.path("node.yaml")).orElseThrow());
         var status = GetClusterStatusResponse.newBuilder();
-        List.of("n1", "n2", "n3").forEach(id -> status.addNodes(NodeStatus.newBuilder().setNode(id)));
+        List.of("n1", "n2", "n3")
+                .forEach(id -> status.addNodes(NodeStatus.newBuilder().setNode(id)));
         assertWaits(wait, status, "node n1 at 192.0.2.11 runs, but this node receives nothing from it");
         status.getNodesBuilderList().forEach(node -> node.setReachable(true));
         assertWaits(wait, status, "this node has no leader");
@@ -243,7 +261,8 @@ class FlatStartTest {
     }
 
     private static void assertWaits(ClusterWait wait, GetClusterStatusResponse.Builder status, String reason) {
-        String message = String.valueOf(assertThrows(IOException.class, () -> wait.check(status.build())).getMessage());
+        String message = String.valueOf(assertThrows(IOException.class, () -> wait.check(status.build()))
+                .getMessage());
         assertTrue(message.contains(reason), message);
     }
 }

@@ -57,7 +57,9 @@ class JoinCommandTest {
                 new TreeSet<>(List.of(Ipv4Address.parse("127.0.0.1"))),
                 0,
                 new JoinOfferHandler(
-                        (name, _) -> Optional.of(locked).filter(_ -> name.equals(token.name()) && !served.getAndSet(true)).orElseThrow(),
+                        (name, _) -> Optional.of(locked)
+                                .filter(_ -> name.equals(token.name()) && !served.getAndSet(true))
+                                .orElseThrow(),
                         _ -> Response.of(404, "text/plain", new byte[0])));
     }
 

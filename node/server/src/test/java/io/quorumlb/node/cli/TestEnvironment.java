@@ -18,7 +18,8 @@ final class TestEnvironment {
 
     /** Returns an environment without a terminal. */
     static Environment of(OutputStream out, OutputStream err, Path root, Environment.Runner runner) {
-        return new Environment(print(out), print(err), Optional.empty(), () -> UNKNOWN_HOST, new SystemHost(), root, runner);
+        return new Environment(
+                print(out), print(err), Optional.empty(), () -> UNKNOWN_HOST, new SystemHost(), root, runner);
     }
 
     /** Returns an environment on the given host, with a terminal if there is input. */
@@ -28,7 +29,7 @@ final class TestEnvironment {
                 print(out),
                 input.map(text -> new BufferedReader(new StringReader(text))),
                 () -> host,
- new SystemHost(),
+                new SystemHost(),
                 root,
                 _ -> {});
     }

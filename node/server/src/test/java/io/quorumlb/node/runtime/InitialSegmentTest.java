@@ -25,7 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class InitialSegmentTest {
     private static final Segment LAN = new Segment(
-            0, "lan", IpPrefix.parse("192.0.2.0/24"), new TreeMap<>(Map.of(new NodeId("n1"), IpAddress.parse("192.0.2.14"))));
+            0,
+            "lan",
+            IpPrefix.parse("192.0.2.0/24"),
+            new TreeMap<>(Map.of(new NodeId("n1"), IpAddress.parse("192.0.2.14"))));
 
     @TempDir
     private Path data;

@@ -393,9 +393,9 @@ final class PackageTable {
     /** Adds a package of lbctl. The names are relative to lbctl. */
     private static void lbctl(String name, String... uses) {
         String[] packages = Arrays.stream(uses).map(used -> "lbctl." + used).toArray(String[]::new);
-        shell(
-                        "lbctl." + name,
-                        with(packages, new String[] {"text", "backup", "ca", "client", "disk", "maglev", "net", "proto.v1"}))
+        shell("lbctl." + name, with(packages, new String[] {
+                    "text", "backup", "ca", "client", "disk", "maglev", "net", "proto.v1"
+                }))
                 .with(PROTOBUF, "com.google.rpc", GRPC, "picocli", "org.snakeyaml.engine");
     }
 
