@@ -113,3 +113,29 @@ tests:
             exp_annotations:
               summary: "Pool web has members without fresh health check results (2): a failed member would keep receiving traffic."
               runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbmembersunobserved
+
+  - name: a VIP conflict fires one alert, and so does a VIP that keeps moving
+    external_labels: {quorumlb_runbook: "https://wiki.example.com/lb/runbook"}
+    interval: 1m
+    input_series:
+      - {series: 'quorumlb_role{job="quorumlb",instance="a",role="searching"}', values: "0+0x10"}
+      - {series: 'quorumlb_vip_conflicts{job="quorumlb",instance="a",vip="192.0.2.50"}', values: "1+0x10"}
+      - {series: 'quorumlb_service_degraded{job="quorumlb",instance="a",listener="web",vip="192.0.2.50"}', values: "1+0x10"}
+      - {series: 'quorumlb_vip_revision{job="quorumlb",instance="a",vip="192.0.2.50"}', values: "1 2 3 4+0x7"}
+      - {series: 'quorumlb_vip_revision{job="quorumlb",instance="a",vip="192.0.2.51"}', values: "1+1x6 7+0x3"}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: QuorumlbServiceDegraded}
+      - eval_time: 9m
+        alertname: QuorumlbVipConflict
+        exp_alerts:
+          - exp_labels: {severity: critical, job: quorumlb, vip: 192.0.2.50}
+            exp_annotations:
+              summary: "Another host also answers for VIP 192.0.2.50, so some clients bypass the load balancer. Run lbctl doctor."
+              runbook_url: https://wiki.example.com/lb/runbook#quorumlbvipconflict
+      - eval_time: 9m
+        alertname: QuorumlbVipFlapping
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlb, vip: 192.0.2.51}
+            exp_annotations:
+              summary: "The ownership of VIP 192.0.2.51 changed 6 times in 15 minutes."
+              runbook_url: https://wiki.example.com/lb/runbook#quorumlbvipflapping

@@ -35,6 +35,7 @@ groups:
             ) >= 0
             and on (job) (quorumlb:node_serving == 0)
           )
+          unless on (job, vip) (quorumlb_vip_conflicts > 0)
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -42,6 +43,22 @@ groups:
             Service {{ $labels.listener }} ({{ $labels.vip }}) is degraded:
             {{ with printf "quorumlb_service_reason{job=%q,listener=%q,vip=%q} and on (job, instance) quorumlb:informed" $labels.job $labels.listener $labels.vip | query }}{{ . | first | label "reason" }}{{ else }}see 'lbctl status'{{ end }}.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbservicedegraded'
+
+      - alert: QuorumlbVipConflict
+        expr: max by (job, vip) (quorumlb_vip_conflicts and on (job, instance) quorumlb:informed) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Another host also answers for VIP {{ $labels.vip }}, so some clients bypass the load balancer. Run lbctl doctor.
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbvipconflict'
+
+      - alert: QuorumlbVipFlapping
+        expr: max by (job, vip) (changes(quorumlb_vip_revision[15m])) > 5
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The ownership of VIP {{ $labels.vip }} changed {{ $value }} times in 15 minutes.
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbvipflapping'
 
       - alert: QuorumlbMembersUnobserved
         expr: min by (job, pool_name) (quorumlb_pool_members_unobserved and on (job, instance) quorumlb:informed) > 0

@@ -10,9 +10,11 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.maglev.SlotFunction;
+import io.quorumlb.net.IpAddress;
 import java.util.Optional;
 
 /** One difference between two committed states, as delivered to watchers. */
@@ -83,6 +85,13 @@ public sealed interface ClusterChange {
 
     /** A gateway has a new owner. */
     record GatewayChanged(GatewayId gateway, NodeId owner) implements ClusterChange {}
+
+    /**
+     * The ownership of a VIP changed.
+     *
+     * @param owner the new ownership; empty if the address is no longer an owned VIP
+     */
+    record VipChanged(IpAddress vip, Optional<VipOwner> owner) implements ClusterChange {}
 
     /** The hash function that maps TCP connections to slots changed. */
     record SlotFunctionChanged(SlotFunction function) implements ClusterChange {}

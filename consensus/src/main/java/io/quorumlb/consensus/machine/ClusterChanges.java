@@ -47,6 +47,7 @@ public final class ClusterChanges {
         found.service();
         found.maintenance();
         found.gateways();
+        found.vips();
         if (before.slotFunction() != after.slotFunction()) {
             found.changes.add(new ClusterChange.SlotFunctionChanged(after.slotFunction()));
         }
@@ -190,6 +191,19 @@ public final class ClusterChanges {
                 .filter(gateway -> !after.addressesOf(gateway).isEmpty())
                 .filter(gateway -> !before.ownerOf(gateway).equals(after.ownerOf(gateway)))
                 .forEach(gateway -> changes.add(new ClusterChange.GatewayChanged(gateway, after.ownerOf(gateway))));
+    }
+
+    private void vips() {
+        if (before.ownership().equals(after.ownership())) {
+            return;
+        }
+        var vips = new TreeSet<>(before.vipOwners().keySet());
+        vips.addAll(after.vipOwners().keySet());
+        vips.stream()
+                .filter(vip ->
+                        !before.ownership().owner(vip).equals(after.ownership().owner(vip)))
+                .forEach(vip -> changes.add(
+                        new ClusterChange.VipChanged(vip, after.ownership().owner(vip))));
     }
 
     private void timers() {

@@ -8,6 +8,9 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.model.SlotHashing;
+import io.quorumlb.consensus.ownership.NodeLink;
+import io.quorumlb.consensus.ownership.Ownership;
+import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.revision.Configuration;
@@ -43,6 +46,7 @@ import java.util.TreeSet;
  * @param featureLevel the level that every node supports; 0 until one is committed. Any change to how {@code apply}
  *     treats an entry that a released version knows must be conditional on this level
  * @param revisions the recent configuration changes, each with its reverse delta
+ * @param ownership the owners of the VIPs inside segments, and the nodes' MAC addresses
  */
 @RecordBuilder
 public record ClusterState(
@@ -57,7 +61,8 @@ public record ClusterState(
         RequestCache requests,
         Timers timers,
         int featureLevel,
-        RevisionHistory revisions)
+        RevisionHistory revisions,
+        Ownership ownership)
         implements ClusterStateBuilder.With {
     /** The number of generations retained per pool. */
     public static final int HISTORY_MAX = 64;
@@ -89,7 +94,8 @@ public record ClusterState(
                 RequestCache.none(),
                 Timers.none(),
                 0,
-                RevisionHistory.none());
+                RevisionHistory.none(),
+                Ownership.NONE);
     }
 
     /** Returns the current generation of a pool; empty before its first. */
@@ -115,6 +121,10 @@ public record ClusterState(
                 .movedGateways(GatewayAssignments.validMoves(movedGateways, next.segments()))
                 .timers(timers.after(model, next))
                 .build();
+        if (!ownership.vips().isEmpty()) {
+            changed = changed.withOwnership(
+                    ownership.retainVips(changed.model.ownedVips().keySet()));
+        }
         return changed.withEmptySince(EmptyPools.of(this, changed));
     }
 
@@ -212,6 +222,16 @@ public record ClusterState(
         return withHashing(new SlotHashing(function, hashing.chosen() || featureLevel > 0));
     }
 
+    /** Returns the owners of the VIPs inside segments. A VIP is absent until the leader has assigned it. */
+    public SortedMap<IpAddress, VipOwner> vipOwners() {
+        return ownership.vips();
+    }
+
+    /** Returns the nodes' committed links, by node and segment name. */
+    public SortedMap<NodeId, SortedMap<String, NodeLink>> nodeMacs() {
+        return ownership.links();
+    }
+
     /** Returns the gateways of all segments, wherever they currently are. */
     public SortedSet<GatewayId> gateways() {
         SortedSet<GatewayId> all = new TreeSet<>();
@@ -227,21 +247,21 @@ public record ClusterState(
         return movedGateways.getOrDefault(gateway, gateway.home());
     }
 
-    /** Returns a gateway's addresses, or an empty set if it does not exist. */
+    /** Returns a gateway's addresses and the source addresses that move with it, or an empty set if it does not exist. */
     public SortedSet<IpAddress> addressesOf(GatewayId gateway) {
         return model.segments()
                 .find(gateway.segmentId())
-                .map(segment -> segment.gateways(gateway.home()))
+                .map(segment -> segment.sourcesOf(gateway.home()))
                 .orElse(new TreeSet<>());
     }
 
-    /** Returns the gateway addresses that a node currently owns in a segment, including those it took over. */
+    /** Returns the gateway and source addresses that a node currently owns in a segment, including those it took over. */
     public SortedSet<IpAddress> gatewaysOf(Segment segment, NodeId owner) {
         SortedSet<IpAddress> addresses = new TreeSet<>();
         segment.preferredOwners().stream()
                 .filter(preferredOwner ->
                         ownerOf(new GatewayId(segment.id(), preferredOwner)).equals(owner))
-                .forEach(preferredOwner -> addresses.addAll(segment.gateways(preferredOwner)));
+                .forEach(preferredOwner -> addresses.addAll(segment.sourcesOf(preferredOwner)));
         return addresses;
     }
 }

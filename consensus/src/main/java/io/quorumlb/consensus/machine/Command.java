@@ -18,6 +18,8 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.HealthMonitor;
+import io.quorumlb.consensus.ownership.NodeLink;
+import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.consensus.pool.Evidence;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.Health;
@@ -245,6 +247,41 @@ public sealed interface Command {
     }
 
     /**
+     * Assigns owned VIPs to nodes, all with one new ownership revision. The configuration revision does not change.
+     *
+     * @param assignments the new owners; the command is rejected if one of them may not receive traffic
+     * @param lost the nodes that no longer forward, which are removed from the previous owners of all VIPs
+     * @param expiredRevision the VIPs whose previous owners {@linkplain VipOwner#previousOwnersExpire expire} lose them
+     *     if their ownership revision is at most this
+     * @param reason a readable explanation
+     * @param atMillis the time of the proposal, in milliseconds since 1970; 0 if unspecified
+     */
+    record AssignVips(
+            List<VipAssignment> assignments, SortedSet<NodeId> lost, long expiredRevision, String reason, long atMillis)
+            implements Command {
+        public AssignVips {
+            assignments = List.copyOf(assignments);
+            lost = Collections.unmodifiableSortedSet(new TreeSet<>(lost));
+        }
+
+        /** Creates the command for moves between working nodes. */
+        public AssignVips(List<VipAssignment> assignments, String reason) {
+            this(assignments, new TreeSet<>(), 0, reason, 0);
+        }
+    }
+
+    /**
+     * Records the MAC addresses that nodes have reported. The configuration revision does not change.
+     *
+     * @param links all links of each listed node, by segment name; an empty map forgets the node
+     */
+    record SetNodeLinks(SortedMap<NodeId, SortedMap<String, NodeLink>> links) implements Command {
+        public SetNodeLinks {
+            links = Collections.unmodifiableSortedMap(new TreeMap<>(links));
+        }
+    }
+
+    /**
      * Starts or ends a node's maintenance. The configuration revision does not change.
      *
      * @param service {@code OUT} to start, {@code IN} to end
@@ -409,6 +446,16 @@ public sealed interface Command {
         public AdvanceClock atLeast(long other) {
             return new AdvanceClock(Math.max(millis, other));
         }
+    }
+
+    /** Returns the command with the time of its proposal, if it records one. The planners have no clock. */
+    default Command proposedAt(long millis) {
+        return switch (this) {
+            case CommitGeneration commit -> commit.withAtMillis(millis);
+            case AssignVips assign ->
+                new AssignVips(assign.assignments(), assign.lost(), assign.expiredRevision(), assign.reason(), millis);
+            default -> this;
+        };
     }
 
     /** Replaces a pool's health monitor. */

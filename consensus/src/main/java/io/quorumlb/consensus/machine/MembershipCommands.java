@@ -121,7 +121,8 @@ final class MembershipCommands {
         SortedSet<NodeId> ids = new TreeSet<>(members.keySet());
         ClusterState next = inheritGateways(state, ids)
                 .withNodes(
-                        new ClusterNodes(members, retain(ids, nodes.outOfService()), retain(ids, nodes.maintenance())));
+                        new ClusterNodes(members, retain(ids, nodes.outOfService()), retain(ids, nodes.maintenance())))
+                .withOwnership(state.ownership().retainNodes(ids));
         return new ApplyResult(next, new Outcome.Done(0, next.revision()));
     }
 

@@ -85,6 +85,8 @@ public final class StateMachine {
             case Command.RemoveNode remove -> MembershipCommands.remove(state, remove);
             case Command.SetMaintenance set -> NodeServiceCommands.setMaintenance(state, set);
             case Command.AssignGateways assign -> GatewayAssignments.assign(state, assign);
+            case Command.AssignVips assign -> OwnershipCommands.assign(state, assign);
+            case Command.SetNodeLinks set -> OwnershipCommands.setLinks(state, set);
             case Command.CommitGeneration commit -> GenerationCommits.commit(state, commit);
             case Command.Requested write -> IdempotentWrites.apply(state, write, checkpoint);
             case Command.OverrideGuards(String pool, var override) -> GenerationCommits.override(state, pool, override);

@@ -194,9 +194,7 @@ public final class RatisLog implements ReplicatedLog {
         }
         long call = submissions.begin();
         // The planner has no clock, so the leader sets the time that all nodes record.
-        Command timed = command instanceof Command.CommitGeneration commit && committed > 0
-                ? commit.withAtMillis(System.currentTimeMillis())
-                : command;
+        Command timed = committed > 0 ? command.proposedAt(System.currentTimeMillis()) : command;
         Message entry =
                 Message.valueOf(ByteString.copyFrom(EntryCodec.toWire(timed).toByteArray()));
         return submit(call, entry, RaftClientRequest.writeRequestType())

@@ -67,6 +67,8 @@ public final class EntryCodec {
             case Command.RemoveNode(var node) -> entry.setRemoveNode(node.value());
             case Command.SetMaintenance set -> entry.setSetMaintenance(NodesCodec.toWire(set));
             case Command.AssignGateways assign -> entry.setAssignGateways(toWire(assign));
+            case Command.AssignVips assign -> entry.setAssignVips(OwnershipCodec.toWire(assign));
+            case Command.SetNodeLinks set -> entry.setSetNodeLinks(OwnershipCodec.toWire(set));
             case Command.CommitGeneration commit -> entry.setCommitGeneration(toWire(commit));
             case Command.Requested(var origin, var request) ->
                 toWire(request).toBuilder().setOrigin(OriginCodec.toWire(origin));
@@ -187,6 +189,8 @@ public final class EntryCodec {
                 new Command.RemoveNode(WireField.parse("remove_node", entry.getRemoveNode(), NodeId::new));
             case SET_MAINTENANCE -> NodesCodec.fromWire(entry.getSetMaintenance());
             case ASSIGN_GATEWAYS -> fromWire(entry.getAssignGateways());
+            case ASSIGN_VIPS -> OwnershipCodec.fromWire(entry.getAssignVips());
+            case SET_NODE_LINKS -> OwnershipCodec.fromWire(entry.getSetNodeLinks());
             case COMMIT_GENERATION -> fromWire(entry.getCommitGeneration());
             case SET_SLOT_FUNCTION ->
                 new Command.SetSlotFunction(

@@ -55,6 +55,7 @@ public final class SnapshotCodec {
                 .forEach((pool, generation) -> message.addEmptyPools(
                         SnapshotEmptyPool.newBuilder().setPoolId(pool).setSince(generation)));
         message.addAllMovedGateways(EntryCodec.toWire(state.movedGateways()));
+        OwnershipCodec.toWire(state.ownership(), message);
         OriginCodec.toWire(state.requests(), message);
         message.addAllTimers(TimersCodec.toWire(state.timers()));
         message.addAllRevisions(RevisionCodec.toWire(state.revisions()));
@@ -101,7 +102,8 @@ public final class SnapshotCodec {
                 OriginCodec.fromWire(message),
                 TimersCodec.fromWire(message.getTimersList()),
                 featureLevel,
-                RevisionCodec.fromWire(message.getRevisionsList()));
+                RevisionCodec.fromWire(message.getRevisionsList()),
+                OwnershipCodec.fromWire(message));
     }
 
     /** Decodes objects and indexes them by ID; rejects duplicate IDs. */

@@ -13,7 +13,9 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.revision.MemberTimers;
+import io.quorumlb.net.IpAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -44,6 +46,7 @@ class ClusterChangesTest {
         private final SortedMap<NodeId, Maintenance> maintenance = new TreeMap<>();
         private final SortedMap<String, MemberTimers> timers = new TreeMap<>();
         private final SortedMap<NodeId, ClusterNode> nodes = new TreeMap<>();
+        private final SortedMap<IpAddress, VipOwner> vipOwners = new TreeMap<>();
         private int featureLevel;
 
         void take(ClusterChange change) {
@@ -93,6 +96,8 @@ class ClusterChangesTest {
                     ClusterNode before = kind == Kind.DELETED ? nodes.remove(node.id()) : nodes.put(node.id(), node);
                     assertEquals(kind != Kind.CREATED, before != null, () -> kind + " " + node);
                 }
+                case ClusterChange.VipChanged(var vip, var owner) ->
+                    owner.ifPresentOrElse(now -> vipOwners.put(vip, now), () -> vipOwners.remove(vip));
                 case ClusterChange.GatewayChanged _, ClusterChange.SlotFunctionChanged _ -> {
                     // Compared with nothing here.
                 }
@@ -132,6 +137,7 @@ class ClusterChangesTest {
             timers.values().removeIf(MemberTimers::isEmpty);
             assertEquals(timed, timers);
             assertEquals(state.featureLevel(), featureLevel);
+            assertEquals(state.vipOwners(), vipOwners);
         }
     }
 

@@ -16,6 +16,8 @@ import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.consensus.ownership.NodeLink;
+import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.OriginCodec;
@@ -23,12 +25,16 @@ import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Seeded commands, about half of which are valid in the current state. */
@@ -39,6 +45,7 @@ public final class RandomCommands {
     private final SplittableRandom labelling;
     private final SplittableRandom upgrading;
     private final SplittableRandom updating;
+    private final SplittableRandom owning;
     private final RandomObjects updateValues;
     private final RandomObjects objects;
     private final RandomGenerations generations;
@@ -51,6 +58,7 @@ public final class RandomCommands {
         updating = new SplittableRandom(seed + 3_000_000);
         updateValues = new RandomObjects(updating, updating, new SplittableRandom(seed + 4_000_000));
         objects = new RandomObjects(random, labelling, new SplittableRandom(seed + 5_000_000));
+        owning = new SplittableRandom(seed + 40_000_000);
         generations = new RandomGenerations(random, upgrading, objects);
     }
 
@@ -69,14 +77,14 @@ public final class RandomCommands {
      * take at the present feature level has that raised instead.
      */
     public Command next(ClusterState state) {
-        Command command = withMoreFields(command(state));
+        Command command = withMoreFields(state, command(state));
         Command next = random.nextInt(3) == 0 ? new Command.Requested(origin(state, command), command) : command;
         OptionalInt missing = FeatureLevels.unmetLevel(next, state.featureLevel());
         return missing.isPresent() ? new Command.SetFeatureLevel(missing.getAsInt()) : next;
     }
 
     /** Replaces some updates with ones of random fields. It draws from its own source, so a seed's other commands stay the same. */
-    private Command withMoreFields(Command command) {
+    private Command withMoreFields(ClusterState state, Command command) {
         return switch (command) {
             case Command.UpdatePool(String pool, var _)
             when updating.nextInt(4) == 0 ->
@@ -84,8 +92,33 @@ public final class RandomCommands {
             case Command.UpdateMember(String pool, String member, var _)
             when updating.nextInt(4) == 0 ->
                 new Command.UpdateMember(pool, member, Patch.copying(someOf(MemberFields.ALL), updateValues.member()));
+            case Command.UpdateMember _ when owning.nextInt(6) == 0 -> ownership(state);
             default -> command;
         };
+    }
+
+    private Command ownership(ClusterState state) {
+        var node = new NodeId("n" + owning.nextInt(1, 4));
+        if (state.nodeMacs().size() < 2 && owning.nextBoolean()) {
+            SortedMap<String, NodeLink> links = new TreeMap<>();
+            state.model()
+                    .segments()
+                    .values()
+                    .forEach(segment -> links.put(
+                            segment.name(),
+                            new NodeLink(
+                                    new MacAddress(0x0200_0000_0000L + owning.nextInt(256)), owning.nextBoolean())));
+            return new Command.SetNodeLinks(new TreeMap<>(Map.of(node, links)));
+        }
+        return new Command.AssignVips(
+                state.model().ownedVips().keySet().stream()
+                        .map(vip -> new VipAssignment(
+                                vip, node, owning.nextBoolean() ? OptionalLong.of(0) : OptionalLong.empty()))
+                        .toList(),
+                new TreeSet<>(owning.nextBoolean() ? List.of() : List.of(new NodeId("n1"))),
+                owning.nextInt(2),
+                "drawn",
+                owning.nextInt(10_000));
     }
 
     private <T> List<T> someOf(List<T> all) {

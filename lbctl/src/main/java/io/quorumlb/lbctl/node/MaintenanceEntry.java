@@ -2,17 +2,23 @@ package io.quorumlb.lbctl.node;
 
 import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
 import io.quorumlb.proto.v1.NodeGateway;
+import io.quorumlb.proto.v1.Vip;
+import io.quorumlb.proto.v1.VipState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-/** Tracks a node entering maintenance: routes, gateways, leadership, and finally the remaining traffic. */
+/** Tracks a node entering maintenance: routes, gateways, VIPs, leadership, and finally the remaining traffic. */
 final class MaintenanceEntry extends MaintenanceProgress {
     /** Routers and members have long since switched to other nodes after this time. */
     private static final Duration QUIET_PERIOD = Duration.ofSeconds(5);
 
     private static final Duration RATE_REPORT_INTERVAL = Duration.ofSeconds(2);
+
+    private static final int NAMES_MAX = 3;
 
     private final IdleTimer idle = new IdleTimer();
     private long rateReportedNanos = System.nanoTime();
@@ -38,6 +44,14 @@ final class MaintenanceEntry extends MaintenanceProgress {
         }
         if (gatewaysNotMoved(response).isEmpty() && !preferredGateways(response).isEmpty()) {
             reportOnce("gateways moved to " + owners(preferredGateways(response)));
+        }
+        List<Vip> vips = response.getVipsList();
+        if (!vips.isEmpty() && vipsNotMoved(response).isEmpty()) {
+            reportOnce("VIPs moved to "
+                    + vips.stream().map(Vip::getOwner).distinct().sorted().collect(Collectors.joining(", ")));
+            sourceNatVips(response)
+                    .ifPresent(names ->
+                            reportOnce("it keeps the source NAT connections that it accepted for %s".formatted(names)));
         }
         if (!response.getLeader().isEmpty() && !response.getLeader().equals(node)) {
             reportOnce(response.getLeader() + " is the leader");
@@ -65,12 +79,42 @@ final class MaintenanceEntry extends MaintenanceProgress {
         gatewaysNotMoved(response)
                 .forEach(gateway -> pending.add("it still owns gateway %s in segment %s"
                         .formatted(String.join(", ", gateway.getAddressesList()), gateway.getSegment())));
+        List<Vip> owned = vipsNotMoved(response).stream()
+                .filter(vip -> vip.getOwner().equals(response.getNode()))
+                .toList();
+        if (!owned.isEmpty()) {
+            pending.add("it still owns " + names(owned));
+        } else {
+            vipsNotMoved(response).stream()
+                    .findFirst()
+                    .ifPresent(vip -> pending.add("VIP %s: %s".formatted(vip.getAddress(), vip.getReason())));
+        }
         if (response.getLeader().isEmpty()) {
             pending.add("the cluster has no leader");
         } else if (response.getLeader().equals(response.getNode())) {
             pending.add("it is still the leader");
         }
         return pending;
+    }
+
+    private static List<Vip> vipsNotMoved(GetNodeMaintenanceResponse response) {
+        return response.getVipsList().stream()
+                .filter(vip ->
+                        vip.getOwner().equals(response.getNode()) || vip.getState() == VipState.VIP_STATE_UNANSWERED)
+                .toList();
+    }
+
+    /** Names the VIPs whose older connections exist only in the node's switch; empty if there are none. */
+    private static Optional<String> sourceNatVips(GetNodeMaintenanceResponse response) {
+        List<Vip> vips =
+                response.getVipsList().stream().filter(Vip::getSourceNat).toList();
+        return vips.isEmpty() ? Optional.empty() : Optional.of(names(vips));
+    }
+
+    private static String names(List<Vip> vips) {
+        String named = vips.stream().limit(NAMES_MAX).map(Vip::getAddress).collect(Collectors.joining(", "));
+        String more = vips.size() > NAMES_MAX ? " and %d more".formatted(vips.size() - NAMES_MAX) : "";
+        return (vips.size() == 1 ? "VIP " : "VIPs ") + named + more;
     }
 
     private static List<NodeGateway> gatewaysNotMoved(GetNodeMaintenanceResponse response) {
@@ -83,8 +127,11 @@ final class MaintenanceEntry extends MaintenanceProgress {
     String summary(GetNodeMaintenanceResponse last) {
         String node = last.getNode();
         if (isDone()) {
-            return "%s can be restarted; it stays in maintenance until 'lbctl node maintenance off %s'"
-                    .formatted(node, node);
+            String idle = sourceNatVips(last)
+                    .map(", which breaks the idle source NAT connections that it still has for %s"::formatted)
+                    .orElse("");
+            return "%s can be restarted%s; it stays in maintenance until 'lbctl node maintenance off %s'"
+                    .formatted(node, idle, node);
         }
         if (!last.hasMaintenance()) {
             return "%s is not in maintenance".formatted(node);
@@ -96,6 +143,9 @@ final class MaintenanceEntry extends MaintenanceProgress {
         if (pending.isEmpty() && !last.hasPackets()) {
             pending = List.of("node %s receives no traffic counters from it; query another node with --endpoints"
                     .formatted(last.getAnsweredBy()));
+        } else if (pending.isEmpty() && sourceNatVips(last).isPresent()) {
+            pending = List.of("it still carries source NAT connections for %s, which a restart would break"
+                    .formatted(sourceNatVips(last).get()));
         } else if (pending.isEmpty()) {
             pending = List.of("it still receives packets from a client or router that ignores the routes;"
                     + " 'lbctl listener stats' shows the listener");

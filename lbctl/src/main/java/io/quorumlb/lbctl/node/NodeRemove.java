@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 /** Removes a node permanently. */
 @Command(
         description = {
-            "Remove a node permanently. It withdraws its routes and exits, and the other nodes take over its gateway addresses.",
+            "Remove a node permanently. It withdraws its routes and exits, and the other nodes take over its gateway addresses and VIPs.",
             "Rejected if the remaining nodes cannot continue without it. To move its traffic gracefully, run 'lbctl node maintenance on NODE' first."
         },
         footer = "lbctl node remove n4")

@@ -78,7 +78,7 @@ final class ChangePrinter {
         return switch (event.getEventCase()) {
             case SEGMENT, POOL, MEMBER, LISTENER, LOAD_BALANCER, TIMERS, GENERATION ->
                 ", revision " + Long.toUnsignedString(entry.getChange().getRevision());
-            case EMPTINESS, SERVICE, MAINTENANCE, GATEWAY, SLOT_FUNCTION, FEATURE_LEVEL, NODE, EVENT_NOT_SET -> "";
+            case EMPTINESS, SERVICE, MAINTENANCE, GATEWAY, VIP, SLOT_FUNCTION, FEATURE_LEVEL, NODE, EVENT_NOT_SET -> "";
         };
     }
 
@@ -129,6 +129,13 @@ final class ChangePrinter {
                                 event.getGateway().getSegmentId(),
                                 event.getGateway().getHome(),
                                 event.getGateway().getOwner());
+            case VIP ->
+                "vip %s %s"
+                        .formatted(
+                                event.getVip().getAddress(),
+                                event.getVip().getOwner().isEmpty()
+                                        ? "no longer has an owner"
+                                        : "owned by " + event.getVip().getOwner());
             case SLOT_FUNCTION ->
                 "slot-function cluster " + EnumNames.lower(SlotFunction.class, event.getSlotFunctionValue());
             case NODE ->

@@ -5,6 +5,7 @@ import com.google.protobuf.FieldMask;
 import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.AddNodeRequest;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.ApplyRequest;
@@ -35,9 +36,11 @@ import io.quorumlb.proto.v1.HoldSpec;
 import io.quorumlb.proto.v1.LoadBalancerState;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MemberSelector;
+import io.quorumlb.proto.v1.MoveVipRequest;
 import io.quorumlb.proto.v1.ObjectKind;
 import io.quorumlb.proto.v1.OfferJoinRequest;
 import io.quorumlb.proto.v1.OverrideGuardsRequest;
+import io.quorumlb.proto.v1.RebalanceVipsRequest;
 import io.quorumlb.proto.v1.ReleaseMemberRequest;
 import io.quorumlb.proto.v1.ReleaseSpec;
 import io.quorumlb.proto.v1.RemoveNodeRequest;
@@ -287,6 +290,16 @@ final class WriteRequests {
             case "TransferLeadership" -> TransferLeadershipRequest.newBuilder().setTo(dice.percent(50) ? "" : node());
             case "SetNodeMaintenance" ->
                 SetNodeMaintenanceRequest.newBuilder().setNode(node()).setMaintenance(dice.percent(40));
+            case "MoveVip" -> {
+                List<IpAddress> owned = List.copyOf(model().ownedVips().keySet());
+                yield MoveVipRequest.newBuilder()
+                        .setAddress(
+                                owned.isEmpty()
+                                        ? "192.0.2.50"
+                                        : dice.pick(owned).toString())
+                        .setNode(dice.percent(30) ? "" : node());
+            }
+            case "RebalanceVips" -> RebalanceVipsRequest.newBuilder();
             default ->
                 throw new IllegalStateException(
                         "the simulation does not draw %s: add it to WriteRequests".formatted(rpc));

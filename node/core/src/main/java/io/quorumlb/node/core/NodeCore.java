@@ -27,6 +27,8 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.Step;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.core.vip.VipConflicts;
+import io.quorumlb.node.core.vip.VipFailover;
 import java.time.Duration;
 import java.util.List;
 
@@ -124,7 +126,10 @@ public final class NodeCore {
                 PeerPathProbe.onProbeResult(step, node, responded);
             case NodeEvent.AttachmentsChanged(var segments) -> step.settings = step.settings.withSegments(segments);
             case NodeEvent.NetworkRead(NetworkView view) -> NetworkPolling.onNetworkRead(step, view);
-            case NodeEvent.NeighbourUpdates(var updates) -> AddressClaims.onUpdates(step, updates);
+            case NodeEvent.NeighbourUpdates(var updates) -> {
+                AddressClaims.onUpdates(step, updates);
+                VipConflicts.onUpdates(step, updates);
+            }
             case NodeEvent.NeighbourRequestsNotSent(var requests) -> AddressClaims.onRequestsNotSent(step, requests);
             case NodeEvent.CertificatesChecked(var seen, var wall) -> {
                 CertificateState certificates = CertificateState.of(seen, wall);
@@ -143,6 +148,8 @@ public final class NodeCore {
             ServiceGrants.onProposalFinished(step, set, outcome);
         } else if (command instanceof Command.AssignGateways assign) {
             GatewayAssignment.onProposalFinished(step, assign, outcome);
+        } else if (command instanceof Command.AssignVips || command instanceof Command.SetNodeLinks) {
+            VipFailover.onProposalFinished(step);
         }
     }
 }

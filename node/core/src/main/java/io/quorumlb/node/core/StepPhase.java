@@ -25,6 +25,9 @@ import io.quorumlb.node.core.raft.RaftLogFollower;
 import io.quorumlb.node.core.raft.ReplicatedClockDriver;
 import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.vip.VipConflicts;
+import io.quorumlb.node.core.vip.VipFailover;
+import io.quorumlb.node.core.vip.VipVerification;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -55,7 +58,7 @@ enum StepPhase {
      * Proposes Raft entries on the leader; followers only update the history that they would need as leader. A pool
      * has one proposal in flight, so planning, which handles health and configuration, comes before pool upgrades and
      * handovers. Pool upgrades share the timer that the handover task resets. The datapath probe precedes the gateway
-     * assignment, which uses its list of silent nodes.
+     * assignment, which uses its list of silent nodes and updates the ratings for the VIP assignment.
      */
     PROPOSE(
             new Task("member timers", ReplicatedClockDriver::tick),
@@ -67,7 +70,8 @@ enum StepPhase {
             new Task("membership", MembershipChanges::tick),
             new Task("slot function choice", SlotFunctionChoice::tick),
             new Task("datapath probe", PeerPathProbe::tick),
-            new Task("gateway assignment", GatewayAssignment::tick)),
+            new Task("gateway assignment", GatewayAssignment::tick),
+            new Task("VIP assignment", VipFailover::tick)),
 
     /**
      * Brings the switch to the committed state. The fingerprint comes first, because no flow is installed until it is
@@ -80,7 +84,9 @@ enum StepPhase {
      * verified flows. Maintenance sets the withdrawal time that the route announcement acts on.
      */
     ANNOUNCE(
+            new Task("VIP verification", VipVerification::tick),
             new Task("gateway announcement", GatewayArp::tick),
+            new Task("VIP conflict detection", VipConflicts::tick),
             new Task("maintenance", MaintenanceWithdrawal::tick),
             new Task("route announcement", RouteAnnouncement::tick)),
 

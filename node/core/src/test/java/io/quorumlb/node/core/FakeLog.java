@@ -95,8 +95,7 @@ public final class FakeLog {
             return new ProposeOutcome.Unknown("no majority answered within 3 s");
         }
         return leader.equals(Optional.of(node))
-                ? new ProposeOutcome.Committed(apply(
-                        command instanceof Command.CommitGeneration commit ? commit.withAtMillis(wallMillis) : command))
+                ? new ProposeOutcome.Committed(apply(command.proposedAt(wallMillis)))
                 : new ProposeOutcome.NotLeader(leader);
     }
 

@@ -55,10 +55,8 @@ public record LogSettings(
                 voters -> voters / 2 + 1);
     }
 
-    /** Returns a command as the log stores it: from feature level 1, a generation carries the time of its proposal. */
+    /** Returns a command as the log stores it: from feature level 1, it may carry the time of its proposal. */
     Command withTimestamp(Command command, int level) {
-        return command instanceof Command.CommitGeneration commit && level > 0
-                ? commit.withAtMillis(wallMillis.getAsLong())
-                : command;
+        return level > 0 ? command.proposedAt(wallMillis.getAsLong()) : command;
     }
 }

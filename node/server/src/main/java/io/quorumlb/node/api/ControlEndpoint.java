@@ -32,6 +32,7 @@ import io.quorumlb.node.api.cluster.MaintenanceHandler;
 import io.quorumlb.node.api.cluster.MembershipHandler;
 import io.quorumlb.node.api.cluster.ServiceRates;
 import io.quorumlb.node.api.cluster.TraceHandler;
+import io.quorumlb.node.api.cluster.VipHandler;
 import io.quorumlb.node.api.config.ConfigPlanner;
 import io.quorumlb.node.api.config.ManifestCodec;
 import io.quorumlb.node.api.config.RevisionsHandler;
@@ -81,6 +82,8 @@ import io.quorumlb.proto.v1.DiagnoseResponse;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.NodeTrace;
 import io.quorumlb.proto.v1.OfferJoinResponse;
+import io.quorumlb.proto.v1.RemoveNodeResponse;
+import io.quorumlb.proto.v1.ReplaceNodeResponse;
 import io.quorumlb.proto.v1.SetHealthMonitorRequest;
 import io.quorumlb.proto.v1.SetSlotFunctionRequest;
 import io.quorumlb.proto.v1.TracedPacket;
@@ -114,6 +117,7 @@ public final class ControlEndpoint implements BindableService {
     private final LeadershipTransferHandler leadershipTransfer;
     private final JoinOffers offers;
     private final MaintenanceHandler maintenance;
+    private final VipHandler vips;
     private final UpgradeHandler upgradeHandler;
     private final Function<TracedPacket, NodeTrace> tracer;
     private final Supplier<Examination> diagnostics;
@@ -156,6 +160,7 @@ public final class ControlEndpoint implements BindableService {
         this.offers = new JoinOffers(nanoTime);
         this.leadershipTransfer = new LeadershipTransferHandler(watch, log, routes);
         this.maintenance = new MaintenanceHandler(watch, links, nanoTime);
+        this.vips = new VipHandler(watch, writes, this::now);
         this.upgradeHandler = new UpgradeHandler(watch, computeThreads, nanoTime);
         this.tracer = tracer;
         this.diagnostics = diagnostics;
@@ -325,8 +330,23 @@ public final class ControlEndpoint implements BindableService {
         read(ControlServiceGrpc.getListNodesMethod(), _ -> MembershipHandler.list(watch.current()));
         write(ControlServiceGrpc.getAddNodeMethod(), request -> MembershipHandler.of(request, applied()));
         write(ControlServiceGrpc.getSetNodeRoleMethod(), request -> MembershipHandler.of(request, applied(), now()));
-        write(ControlServiceGrpc.getReplaceNodeMethod(), request -> MembershipHandler.of(request, applied(), now()));
-        write(ControlServiceGrpc.getRemoveNodeMethod(), request -> MembershipHandler.of(request, applied(), now()));
+        plan(ControlServiceGrpc.getReplaceNodeMethod(), (request, origin) -> {
+            Command.SetNode command = MembershipHandler.of(request, applied(), now());
+            List<String> warnings = vips.evacuate(command.after().id(), new Command.Requested(origin, command));
+            return WritePlan.of(
+                    command,
+                    ReplaceNodeResponse.newBuilder().addAllWarnings(warnings).build());
+        });
+        plan(ControlServiceGrpc.getRemoveNodeMethod(), (request, origin) -> {
+            Command.RemoveNode command = MembershipHandler.of(request, applied(), now());
+            List<String> warnings = vips.evacuate(command.node(), new Command.Requested(origin, command));
+            return WritePlan.of(
+                    command,
+                    RemoveNodeResponse.newBuilder().addAllWarnings(warnings).build());
+        });
+        read(ControlServiceGrpc.getListVipsMethod(), vips::list);
+        planOrDryRun(ControlServiceGrpc.getMoveVipMethod(), (request, _) -> vips.move(request));
+        planOrDryRun(ControlServiceGrpc.getRebalanceVipsMethod(), (_, _) -> vips.rebalance());
         unary(ControlServiceGrpc.getTransferLeadershipMethod(), this::transferLeadership);
         unary(ControlServiceGrpc.getOfferJoinMethod(), request -> {
             Commands.validated("offer", () -> {

@@ -2,6 +2,7 @@ package io.quorumlb.node.doctor;
 
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.ServiceHealth.State;
+import io.quorumlb.node.core.report.VipHealth;
 import io.quorumlb.node.core.report.state.DoctorFinding;
 import io.quorumlb.node.core.report.state.FindingCode;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ final class ServiceFindings {
     private static final int NAMES_MAX = 3;
 
     /** Listeners with the same status and reasons share one finding. */
-    private record Kind(State state, List<String> reasons) {}
+    private record Kind(FindingCode code, List<String> reasons) {}
 
     private ServiceFindings() {}
 
@@ -26,20 +27,31 @@ final class ServiceFindings {
                 .filter(service ->
                         service.state() == State.DEGRADED || (service.state() == State.DOWN && service.serving() > 0))
                 .forEach(service -> byKind.computeIfAbsent(
-                                new Kind(service.state(), service.reasons()), _ -> new ArrayList<>())
+                                new Kind(code(service), service.reasons()), _ -> new ArrayList<>())
                         .add(service.listener().name()));
         return byKind.entrySet().stream()
                 .map(entry -> toFinding(entry.getKey(), entry.getValue()))
                 .toList();
     }
 
+    private static FindingCode code(ServiceHealth service) {
+        if (service.state() != State.DOWN) {
+            return FindingCode.SERVICE_DEGRADED;
+        }
+        return service.vip()
+                        .filter(vip -> vip.state() == VipHealth.State.UNANSWERED)
+                        .isPresent()
+                ? FindingCode.VIP_UNANSWERED
+                : FindingCode.SERVICE_DOWN;
+    }
+
     private static DoctorFinding toFinding(Kind kind, List<String> names) {
         String named = names.stream().limit(NAMES_MAX).collect(Collectors.joining(", "));
         String more = names.size() > NAMES_MAX ? " and %d more".formatted(names.size() - NAMES_MAX) : "";
-        boolean down = kind.state == State.DOWN;
+        boolean down = kind.code != FindingCode.SERVICE_DEGRADED;
         return new DoctorFinding(
                 "",
-                down ? FindingCode.SERVICE_DOWN : FindingCode.SERVICE_DEGRADED,
+                kind.code,
                 "%s%s %s: %s".formatted(named, more, down ? "down" : "degraded", String.join("; ", kind.reasons)));
     }
 }

@@ -4,9 +4,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.ServiceHealth.State;
+import io.quorumlb.node.core.report.VipHealth;
 import java.util.List;
 
-/** Meters for the status of each listener, labelled by name. */
+/** Meters for the status of each listener, labelled by name, and of its VIP if that is an owned VIP. */
 final class ServiceMeters {
     private static final double MILLIS_PER_SECOND = 1e3;
 
@@ -19,7 +20,36 @@ final class ServiceMeters {
     /** Updates the meters of these listeners. A listener that is disabled or never had a member has no meters. */
     void update(List<ServiceHealth> services) {
         services.stream().filter(service -> service.state() != State.IDLE).forEach(this::update);
+        services.stream().flatMap(service -> service.vip().stream()).distinct().forEach(this::update);
         meters.sweep();
+    }
+
+    private void update(VipHealth vip) {
+        Tags tags = Tags.of("vip", vip.vip().toString());
+        if (vip.state() != VipHealth.State.WITHDRAWN) {
+            meters.gauge(
+                    "quorumlb.vip.answered",
+                    "1 if the VIP's owner is verified to answer ARP/ND and to forward; absent for a withdrawn VIP",
+                    tags,
+                    vip.state() == VipHealth.State.ANSWERED ? 1 : 0);
+        }
+        meters.gauge(
+                "quorumlb.vip.conflicts",
+                "Hosts outside the cluster that also answer ARP/ND for the owned VIP",
+                tags,
+                vip.conflicts().size());
+        vip.owner().ifPresent(owner -> {
+            meters.gauge(
+                    "quorumlb.vip.owner",
+                    "Always 1; the label names the node that owns the VIP",
+                    tags.and("node", owner.node().value()),
+                    1);
+            meters.gauge(
+                    "quorumlb.vip.revision",
+                    "The VIP's ownership revision, which rises with every change of owner",
+                    tags,
+                    (double) owner.revision());
+        });
     }
 
     private void update(ServiceHealth service) {

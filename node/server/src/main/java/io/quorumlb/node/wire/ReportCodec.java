@@ -4,6 +4,7 @@ import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.consensus.plan.Hold;
+import io.quorumlb.consensus.wire.OwnershipCodec;
 import io.quorumlb.consensus.wire.WireEnum;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.SlotTable;
@@ -16,6 +17,7 @@ import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.report.state.RepairCounts;
 import io.quorumlb.node.core.report.state.SwitchReport;
+import io.quorumlb.node.core.report.state.VipReport;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.proto.v1.PeerAge;
 import io.quorumlb.proto.v1.RaftRole;
@@ -74,6 +76,10 @@ public final class ReportCodec {
                 .addresses()
                 .forEach((segment, address) -> message.addSegmentAddresses(
                         SegmentAddress.newBuilder().setSegment(segment).setAddress(address.toString())));
+        message.addAllSegmentLinks(OwnershipCodec.links(report.gateways().links()));
+        if (!report.gateways().vips().equals(VipReport.NONE)) {
+            message.setVips(VipReportCodec.toWire(report.gateways().vips()));
+        }
         switch (report.leadership()) {
             case Leadership.Leading _ -> message.setRole(RaftRole.RAFT_ROLE_LEADER);
             case Leadership.Following(long _, NodeId leader) ->
@@ -147,7 +153,13 @@ public final class ReportCodec {
         SortedSet<IpAddress> uplink = new TreeSet<>();
         message.getUplinkAddressesList()
                 .forEach(address -> uplink.add(WireField.parse("report.uplink_addresses", address, IpAddress::parse)));
-        return new GatewayReport(addresses, answering, answersFor, uplink);
+        return new GatewayReport(
+                addresses,
+                answering,
+                answersFor,
+                uplink,
+                OwnershipCodec.links("report.segment_links", message.getSegmentLinksList()),
+                VipReportCodec.fromWire(message.getVips()));
     }
 
     private static Leadership leadership(io.quorumlb.proto.v1.NodeReport message) {

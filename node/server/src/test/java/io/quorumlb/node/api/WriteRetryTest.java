@@ -69,7 +69,7 @@ class WriteRetryTest {
     }
 
     /** Makes every write, and in the end deletes every object that they name. */
-    private void writeEverything() {
+    private void writeEverything() throws InterruptedException {
         long generation = site.node.watch.current().cluster().generationNumber(1);
         write("CreateSegment", "segment { name: 'p3' prefix: '10.30.0.0/24' }");
         write("CreatePool", "pool { name: 'spare' slots: 256 %s }".formatted(MONITOR));
@@ -106,6 +106,10 @@ class WriteRetryTest {
         write(
                 "Apply",
                 "site { listeners { name: 'shop' load_balancer: 'shop' protocol: PROTOCOL_TCP port: 81 pool: 'spare' } }");
+        write("CreateLoadBalancer", "load_balancer { name: 'owned' vip: '10.20.0.50' }");
+        assertTrue(site.node.watch.await(state -> !state.cluster().vipOwners().isEmpty(), Duration.ofSeconds(60)));
+        write("MoveVip", "address: '10.20.0.50' node: 'n1'");
+        write("RebalanceVips", "");
         write("SetSlotFunction", "slot_function: SLOT_FUNCTION_MULTIPATH");
         write("DeleteListener", "name: 'shop'");
         write("DeleteLoadBalancer", "name: 'shop'");

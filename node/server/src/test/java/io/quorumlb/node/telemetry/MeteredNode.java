@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.log.LogStats;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
@@ -15,6 +16,7 @@ import io.quorumlb.node.core.report.NodeHealth;
 import io.quorumlb.node.core.report.PoolHealth;
 import io.quorumlb.node.core.report.PoolMembers;
 import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.VipHealth;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.pipeline.TrackedConnections;
@@ -69,7 +71,13 @@ final class MeteredNode implements AutoCloseable {
                             4,
                             3,
                             List.of("be4: 503 in 12 ms, seen by 3 of 3 nodes"),
-                            1_700_000_000_000L)),
+                            1_700_000_000_000L,
+                            Optional.of(new VipHealth(
+                                    Ipv4Address.parse("10.99.0.10"),
+                                    Optional.of(new VipOwner(new NodeId("n1"), 5, List.of())),
+                                    VipHealth.State.ANSWERED,
+                                    "",
+                                    List.of())))),
                     poolHealth::get,
                     () -> List.of(
                             new NodeHealth(new NodeId("n1"), true, false, 0, ""),

@@ -39,7 +39,7 @@ class MetricsReferenceTest {
 
     /** The sections of the page, each with a pattern for its metric names. The first match wins. */
     private static final List<Map.Entry<String, String>> SECTIONS = List.of(
-            Map.entry("Services", "quorumlb_(service|listener)_.*"),
+            Map.entry("Services", "quorumlb_(service|listener|vip)_.*"),
             Map.entry("Pools", "quorumlb_(pool|tables)_.*"),
             Map.entry("Members and probes", "quorumlb_(member|probes?|rechecks)_.*"),
             Map.entry("Switch", "quorumlb_(switch|flow|foreign|repaired|icmp)_.*|quorumlb_.*_packets_total"),

@@ -24,6 +24,7 @@ final class PackageTable {
     private static final String[] OUTSIDE_CORE = {
         "consensus.monitor",
         "consensus.model",
+        "consensus.ownership",
         "consensus.pool",
         "consensus.revision",
         "consensus.machine",
@@ -68,6 +69,7 @@ final class PackageTable {
         "consensus.machine",
         "consensus.monitor",
         "consensus.model",
+        "consensus.ownership",
         "consensus.plan",
         "consensus.pool",
         "consensus.revision",
@@ -89,9 +91,11 @@ final class PackageTable {
         pure("consensus.field", "consensus.monitor", "consensus.model", "net");
         pure("consensus.pool", "consensus.model", "maglev", "net")
                 .with("com.github.benmanes.caffeine.cache", "com.github.benmanes.caffeine.cache.stats");
+        pure("consensus.ownership", "consensus.model", "net");
         pure("consensus.revision", "consensus.model", "consensus.pool", "maglev", "net");
         pure(
                 "consensus.machine",
+                "consensus.ownership",
                 "consensus.field",
                 "consensus.monitor",
                 "consensus.model",
@@ -124,7 +128,7 @@ final class PackageTable {
         coreData("report.state");
         coreData("health.state", "time");
         coreData("raft.state", "report.state", "time");
-        coreData("gateway.state", "memo", "time");
+        coreData("gateway.state", "report.state", "memo", "time");
         coreData("forwarding.state", "report.state", "memo", "time");
         coreData("gossip.state", "health.state", "report.state", "time");
         coreData("network.state", "forwarding.state", "time");
@@ -134,12 +138,13 @@ final class PackageTable {
         coreLogic("network");
         coreLogic("gateway", "network");
         coreLogic("forwarding", "network");
+        coreLogic("vip", "forwarding", "gateway", "network");
         coreLogic("report", "forwarding", "gateway", "network");
         coreLogic("install", "forwarding", "report");
         coreLogic("leader", "forwarding", "install", "report");
         coreLogic("health", "forwarding", "install", "network", "report");
         coreLogic("gossip", "health", "report");
-        coreLogic("raft", "gateway", "health", "install", "leader");
+        coreLogic("raft", "gateway", "health", "install", "leader", "vip");
         coreLogic("query", "leader", "network", "report");
         pure("node.core", with(new String[] {"node.core"}, OUTSIDE_CORE));
 
@@ -150,6 +155,7 @@ final class PackageTable {
         shell("consensus.log", "consensus.machine", "consensus.model", "consensus.pool");
         shell(
                         "consensus.wire",
+                        "consensus.ownership",
                         "consensus.field",
                         "consensus.monitor",
                         "consensus.model",
@@ -193,6 +199,7 @@ final class PackageTable {
         shell(
                         "node.wire",
                         "node.core",
+                        "consensus.ownership",
                         "consensus.log",
                         "consensus.machine",
                         "consensus.model",
@@ -287,6 +294,7 @@ final class PackageTable {
                         "node.core",
                         "consensus.log",
                         "consensus.model",
+                        "consensus.ownership",
                         "consensus.pool",
                         "ovs.pipeline",
                         "maglev",

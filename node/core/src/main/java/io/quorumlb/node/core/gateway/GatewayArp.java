@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.gateway;
 
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.gateway.state.GatewayArpState;
@@ -8,23 +9,26 @@ import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.network.MulticastGroups;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
 import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
- * Sends gratuitous ARP and unsolicited neighbour advertisements for the gateways that this node owns. It does so only
- * once its switch is verified to respond for them, and only while its Raft log is current.
+ * Sends gratuitous ARP and unsolicited neighbour advertisements for the gateway addresses and VIPs that this node owns.
+ * It does so only once its switch is verified to respond for them, and only while its Raft log is current.
  *
  * <p>Advertisements repeat for some seconds, because frames get lost and hosts may ignore a second change within one
- * second. They restart when the preferred owner recovers, because its switch responded to requests while it was paused.
+ * second. They restart when another host may have responded for the address: for a gateway when its preferred owner
+ * recovers, and for a VIP when any node recovers, a partition heals or a conflict ends.
  */
 public final class GatewayArp {
     private static final List<Duration> SEND_OFFSETS = List.of(
@@ -35,79 +39,162 @@ public final class GatewayArp {
             Duration.ofSeconds(3),
             Duration.ofSeconds(10));
 
-    private GatewayArp() {}
+    private final StepContext step;
+    private final SortedMap<IpAddress, GatewayArpState> next = new TreeMap<>();
+    private final SortedMap<Integer, List<AddressFrame>> framesByPort = new TreeMap<>();
+    private Optional<MonotonicTime> nextDue = Optional.empty();
+
+    private GatewayArp(StepContext step) {
+        this.step = step;
+    }
 
     public static void tick(StepContext step) {
         if (!step.log.caughtUp() || step.datapath.snapshot().isEmpty()) {
-            // The gateways in the switch are unknown, or may have moved to another node.
+            // The addresses in the switch are unknown, or may have moved to another node.
             step.gateways = step.gateways.withoutAdvertisements();
             return;
         }
         step.datapath.verified().ifPresent(verified -> {
-            var inputs = DecisionInputs.of(step.settings, step.log.cluster(), verified, step.gateways.stability());
-            if (!inputs.isSameAs(step.gateways.advertisedInputs())) {
-                advertise(step, verified);
-                if (step.gateways.advertisements().values().stream()
-                        .allMatch(progress -> progress.sent() == SEND_OFFSETS.size())) {
-                    step.gateways = step.gateways.withAdvertisedInputs(inputs);
-                }
+            boolean confirmed = !step.gateways.vips().answered().isEmpty() && isOwnershipConfirmed(step);
+            var inputs = DecisionInputs.of(
+                    step.settings,
+                    step.log.cluster(),
+                    verified,
+                    step.gateways.stability(),
+                    step.gateways.vips().conflictEndedAt(),
+                    confirmed);
+            if (!inputs.isSameAs(step.gateways.advertisedInputs())
+                    || step.gateways
+                            .nextAdvertisement()
+                            .filter(step.now::reached)
+                            .isPresent()) {
+                new GatewayArp(step).advertise(verified, confirmed, inputs);
             }
         });
     }
 
-    private static void advertise(StepContext step, SwitchIntent verified) {
-        SortedMap<GatewayId, GatewayArpState> next = new TreeMap<>();
-        for (GatewayId gateway : step.log.cluster().gateways()) {
-            Optional<SegmentPort> port = step.log
-                    .cluster()
-                    .model()
+    /**
+     * Returns true if a majority knows no later ownership than this node. An owner that was cut off must not attract
+     * clients between the end of the partition and the arrival of the entries that it has missed.
+     */
+    private static boolean isOwnershipConfirmed(StepContext step) {
+        long known = step.log.cluster().ownership().lastRevision();
+        return !step.log.isLeaderless()
+                && NodeRatings.hearsMajority(step)
+                && step.gossip.peers().values().stream()
+                        .flatMap(held -> held.report().stream())
+                        .allMatch(report -> report.gateways().vips().verifiedRevision() <= known);
+    }
+
+    private void advertise(SwitchIntent verified, boolean confirmed, DecisionInputs inputs) {
+        advertiseGateways(verified);
+        verified.segments().values().forEach(port -> advertiseVips(port, confirmed));
+        framesByPort.forEach((port, frames) -> step.emit(new NodeEffect.SendFrames(port, frames)));
+        if (!framesByPort.isEmpty()) {
+            MulticastGroups.reconcile(step);
+        }
+        step.gateways = step.gateways
+                .with()
+                .advertisements(next)
+                .advertisedInputs(inputs)
+                .nextAdvertisement(nextDue)
+                .build();
+    }
+
+    private void advertiseGateways(SwitchIntent verified) {
+        ClusterState cluster = step.log.cluster();
+        for (GatewayId gateway : cluster.gateways()) {
+            Optional<SegmentPort> port = cluster.model()
                     .segments()
                     .find(gateway.segmentId())
-                    .flatMap(segment -> Optional.ofNullable(verified.segments().get(segment.name())));
-            boolean own = step.log.cluster().ownerOf(gateway).equals(step.settings.self());
-            if (port.isEmpty() || !own) {
+                    .map(segment -> verified.segments().get(segment.name()));
+            if (port.isEmpty() || !cluster.ownerOf(gateway).equals(step.settings.self())) {
                 continue;
             }
-            SortedSet<IpAddress> answered = new TreeSet<>(step.log.cluster().addressesOf(gateway));
-            answered.retainAll(port.get().gateways());
-            if (!answered.isEmpty()) {
-                next.put(gateway, sendIfDue(step, currentAdvertisement(step, gateway), port.get(), answered));
+            // The preferred owner's switch responded to requests while its host was paused.
+            List<MonotonicTime> restarts = gateway.home().equals(step.settings.self())
+                    ? List.of()
+                    : step.gateways.stability().getOrDefault(gateway.home(), NodeStability.NONE).steadySince().stream()
+                            .toList();
+            Port own = port.get().port();
+            cluster.addressesOf(gateway).stream()
+                    .filter(port.get().gateways()::contains)
+                    .forEach(address -> sendIfDue(
+                            address,
+                            sequence(address, 0, own, restarts),
+                            own,
+                            () -> AddressFrame.announcements(own.mac(), address)));
+        }
+    }
+
+    private void advertiseVips(SegmentPort port, boolean confirmed) {
+        List<MonotonicTime> restarts = confirmed ? vipRestarts() : List.of();
+        port.vips().forEach((vip, installed) -> {
+            boolean current = port.answers(vip)
+                    && step.log
+                            .cluster()
+                            .ownership()
+                            .owner(vip)
+                            .filter(owner -> owner.revision() == installed.revision())
+                            .isPresent();
+            if (!current) {
+                return;
             }
-        }
-        if (!next.equals(step.gateways.advertisements())) {
-            step.gateways = step.gateways.withAdvertisements(next);
-        }
+            GatewayArpState sequence = sequence(vip, installed.revision(), port.port(), restarts);
+            // A failover must not wait for an election that follows it.
+            if (confirmed || sequence.sent() == 0) {
+                sendIfDue(vip, sequence, port.port(), () -> vipFrames(port.port(), vip));
+            } else {
+                next.put(vip, sequence);
+            }
+        });
     }
 
-    /**
-     * Returns the advertisement in progress, or a new one if there is none or the preferred owner recovered after it
-     * began.
-     */
-    private static GatewayArpState currentAdvertisement(StepContext step, GatewayId gateway) {
-        GatewayArpState first = new GatewayArpState(step.now, 0);
-        GatewayArpState present = step.gateways.advertisements().getOrDefault(gateway, first);
-        boolean preferredOwnerIsBack = !gateway.home().equals(step.settings.self())
-                && step.gateways
-                        .stability()
-                        .getOrDefault(gateway.home(), NodeStability.NONE)
-                        .steadySince()
-                        .filter(since -> !present.since().reached(since))
-                        .isPresent();
-        return preferredOwnerIsBack ? first : present;
+    /** Returns the times after which clients may have learned another host's MAC address for a VIP. */
+    private List<MonotonicTime> vipRestarts() {
+        List<MonotonicTime> restarts = new ArrayList<>();
+        step.gateways.stability().forEach((node, stability) -> {
+            if (!node.equals(step.settings.self())) {
+                stability.steadySince().ifPresent(restarts::add);
+                stability.inContactSince().ifPresent(restarts::add);
+            }
+        });
+        step.gateways.vips().conflictEndedAt().ifPresent(restarts::add);
+        return restarts;
     }
 
-    private static GatewayArpState sendIfDue(
-            StepContext step, GatewayArpState advertisement, SegmentPort port, SortedSet<IpAddress> addresses) {
-        int sent = advertisement.sent();
-        if (sent == SEND_OFFSETS.size()
-                || !step.now.reached(advertisement.since().plus(SEND_OFFSETS.get(sent)))) {
-            return advertisement;
+    /** On a shared link the node's own host may be a client too, and it does not receive its own broadcasts. */
+    private static List<AddressFrame> vipFrames(Port port, IpAddress vip) {
+        List<AddressFrame> frames = new ArrayList<>(AddressFrame.vipAnnouncements(port.mac(), vip));
+        if (port.shared()) {
+            frames.add(AddressFrame.vipAnnouncementToSelf(port.mac(), vip));
         }
-        List<AddressFrame> frames = addresses.stream()
-                .flatMap(address -> AddressFrame.announcements(port.port().mac(), address).stream())
-                .toList();
-        step.emit(new NodeEffect.SendFrames(port.port().number(), frames));
-        MulticastGroups.reconcile(step);
-        return new GatewayArpState(advertisement.since(), sent + 1);
+        return frames;
+    }
+
+    /** Returns the sequence in progress, or a new one if there is none or it began before one of the restart times. */
+    private GatewayArpState sequence(IpAddress address, long revision, Port port, List<MonotonicTime> restarts) {
+        return Optional.ofNullable(step.gateways.advertisements().get(address))
+                .filter(present -> present.revision() == revision
+                        && present.mac().equals(port.mac())
+                        && restarts.stream().allMatch(present.since()::reached))
+                .orElseGet(() -> new GatewayArpState(step.now, 0, revision, port.mac()));
+    }
+
+    private void sendIfDue(
+            IpAddress address, GatewayArpState sequence, Port port, Supplier<List<AddressFrame>> frames) {
+        GatewayArpState after = sequence;
+        if (due(sequence).filter(step.now::reached).isPresent()) {
+            framesByPort.computeIfAbsent(port.number(), _ -> new ArrayList<>()).addAll(frames.get());
+            after = new GatewayArpState(sequence.since(), sequence.sent() + 1, sequence.revision(), sequence.mac());
+        }
+        next.put(address, after);
+        due(after).ifPresent(at -> nextDue = nextDue.filter(at::reached).or(() -> Optional.of(at)));
+    }
+
+    private static Optional<MonotonicTime> due(GatewayArpState sequence) {
+        return sequence.sent() < SEND_OFFSETS.size()
+                ? Optional.of(sequence.since().plus(SEND_OFFSETS.get(sequence.sent())))
+                : Optional.empty();
     }
 }

@@ -20,6 +20,7 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.vip.VipEvents;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -77,6 +78,7 @@ public final class RaftLogFollower {
             logServiceChanges(step, old, cluster);
             logMaintenance(step, old, cluster);
             logGatewayMoves(step, old, cluster);
+            VipEvents.log(step, old, cluster);
             logGenerations(step, old, cluster);
             logScarceIds(step, old, cluster);
             if (old.featureLevel() != cluster.featureLevel()) {

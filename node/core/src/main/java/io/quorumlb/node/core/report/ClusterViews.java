@@ -1,8 +1,11 @@
 package io.quorumlb.node.core.report;
 
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.forwarding.VipWithdrawal;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.NodeRecord;
@@ -45,6 +48,7 @@ public final class ClusterViews {
             gap.ifPresent(text -> gaps.add(node.node() + " " + text));
             converged += gap.isEmpty() ? 1 : 0;
         }
+        unassignedVip(state.cluster()).ifPresent(vip -> gaps.add("VIP %s has no owner".formatted(vip)));
         String count = converged + "/" + (nodes.size() - inMaintenance.size());
         String maintenanceNote = inMaintenance.isEmpty() ? "" : ", in maintenance: " + String.join(", ", inMaintenance);
         return gaps.isEmpty()
@@ -99,7 +103,23 @@ public final class ClusterViews {
                 return gap;
             }
         }
-        return Optional.empty();
+        return node.freshReport().flatMap(report -> unansweredVip(state.cluster(), node.node(), report));
+    }
+
+    private static Optional<String> unansweredVip(ClusterState cluster, NodeId node, NodeReport report) {
+        return cluster.vipOwners().entrySet().stream()
+                .filter(vip -> vip.getValue().node().equals(node)
+                        && !report.gateways().vips().answers(vip.getKey(), vip.getValue())
+                        && VipWithdrawal.reason(cluster, vip.getKey()).isEmpty())
+                .findFirst()
+                .map(vip -> "does not answer for its VIP " + vip.getKey());
+    }
+
+    private static Optional<IpAddress> unassignedVip(ClusterState cluster) {
+        return cluster.model().ownedVips().keySet().stream()
+                .filter(vip -> !cluster.vipOwners().containsKey(vip)
+                        && VipWithdrawal.reason(cluster, vip).isEmpty())
+                .findFirst();
     }
 
     public static String describeUnreachable(NodeView node) {

@@ -127,6 +127,11 @@ public final class NodeProblems {
                 FindingCode.ANNOUNCER, "route announcer: ", state.announcement().problem());
         messages.addAll(RouteAnnouncement.problems(state));
         state.announcement().report().exportProblems().forEach(message -> add(FindingCode.VIP_NOT_EXPORTED, message));
+        state.gateways()
+                .vips()
+                .report()
+                .conflicts()
+                .forEach(conflict -> add(FindingCode.VIP_CONFLICT, conflict.describe()));
         state.service().blind().forEach((node, blind) -> add(node.value(), FindingCode.BLIND_NODE, blind.message()));
         String leaveReason = state.service().wantsOut();
         if (!leaveReason.isEmpty() && state.cluster().inService(state.settings().self())) {

@@ -2,6 +2,7 @@ package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.SlotTable;
@@ -80,7 +81,20 @@ public final class ReportBuilder {
                 PeerPathProbe.localAddresses(state.settings(), state.network().view()),
                 PeerPathProbe.answering(state),
                 answersFor,
-                uplinkAddresses(state));
+                uplinkAddresses(state),
+                links(state),
+                state.gateways().vips().report());
+    }
+
+    private static SortedMap<String, NodeLink> links(NodeState state) {
+        SortedMap<String, NodeLink> links = new TreeMap<>();
+        state.settings()
+                .segments()
+                .forEach((segment, attachment) -> state.network()
+                        .view()
+                        .map(view -> view.interfaces().get(attachment.interfaceName()))
+                        .ifPresent(own -> links.put(segment, new NodeLink(own.mac(), attachment.shared()))));
+        return links;
     }
 
     private static SortedSet<IpAddress> uplinkAddresses(NodeState state) {

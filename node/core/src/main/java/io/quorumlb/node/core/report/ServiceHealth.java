@@ -2,6 +2,7 @@ package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.model.Listener;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Whether the clients of a listener are served. The CLI, the API and the metrics all use this one rule.
@@ -11,12 +12,20 @@ import java.util.List;
  * @param serving the number of members that receive its traffic
  * @param desired the number of members that should receive traffic
  * @param nodes the number of nodes that export its VIP over an Established BGP session and have its table in their
- *     switch
+ *     switch; for an owned VIP, the number that can forward it, or 0 unless its owner does
  * @param reasons one message for each reason why it is not fully serving
  * @param sinceMillis the last change of the set of eligible members, in milliseconds since the epoch; 0 if unknown
+ * @param vip the status of its VIP if that is an owned VIP
  */
 public record ServiceHealth(
-        Listener listener, State state, int serving, int desired, int nodes, List<String> reasons, long sinceMillis) {
+        Listener listener,
+        State state,
+        int serving,
+        int desired,
+        int nodes,
+        List<String> reasons,
+        long sinceMillis,
+        Optional<VipHealth> vip) {
     /** The status as clients experience it. */
     public enum State {
         SERVING,
@@ -30,5 +39,17 @@ public record ServiceHealth(
 
     public ServiceHealth {
         reasons = List.copyOf(reasons);
+    }
+
+    /** Creates the status of a listener whose VIP is announced by BGP. */
+    public ServiceHealth(
+            Listener listener,
+            State state,
+            int serving,
+            int desired,
+            int nodes,
+            List<String> reasons,
+            long sinceMillis) {
+        this(listener, state, serving, desired, nodes, reasons, sinceMillis, Optional.empty());
     }
 }

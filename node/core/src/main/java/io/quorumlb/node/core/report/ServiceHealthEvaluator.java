@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,6 +34,7 @@ public final class ServiceHealthEvaluator {
     private final Observations observations;
     private final UnobservedMembers unobserved;
     private final ForwardingNodes forwarding;
+    private final VipHealthEvaluator vips;
     private final SortedMap<Integer, PoolSummary> pools = new TreeMap<>();
 
     /** The facts shared by all listeners of a pool. */
@@ -45,6 +47,7 @@ public final class ServiceHealthEvaluator {
         this.observations = new Observations(state, now);
         this.unobserved = new UnobservedMembers(state, now);
         this.forwarding = ForwardingNodes.of(state, now);
+        this.vips = new VipHealthEvaluator(state, now);
     }
 
     /** Returns the status of every listener, by ID. */
@@ -57,11 +60,30 @@ public final class ServiceHealthEvaluator {
 
     private ServiceHealth of(Listener listener) {
         PoolSummary pool = pools.computeIfAbsent(listener.poolId(), this::pool);
-        SortedSet<NodeId> nodes = forwarding.nodes(listener);
+        Optional<VipHealth> vip = ownedVip(listener);
+        SortedSet<NodeId> able = forwarding.nodes(listener);
+        SortedSet<NodeId> nodes = vip.stream().allMatch(health -> reachesNode(health, able)) ? able : new TreeSet<>();
         List<String> reasons = new ArrayList<>();
         forwarding.defect(listener).ifPresent(reasons::add);
         State found = evaluate(listener, pool, nodes, reasons);
-        return new ServiceHealth(listener, found, pool.serving, pool.desired, nodes.size(), reasons, pool.sinceMillis);
+        return new ServiceHealth(
+                listener, found, pool.serving, pool.desired, nodes.size(), reasons, pool.sinceMillis, vip);
+    }
+
+    private Optional<VipHealth> ownedVip(Listener listener) {
+        return cluster.model().ownedVips().containsKey(listener.vip())
+                ? Optional.of(vips.of(listener.vip()))
+                : Optional.empty();
+    }
+
+    /** The clients of an owned VIP reach only its owner, however many other nodes could forward their packets. */
+    private static boolean reachesNode(VipHealth vip, SortedSet<NodeId> able) {
+        return switch (vip.state()) {
+            case ANSWERED ->
+                vip.owner().filter(owner -> able.contains(owner.node())).isPresent();
+            case UNVERIFIED -> true;
+            case UNANSWERED, WITHDRAWN -> false;
+        };
     }
 
     private State evaluate(Listener listener, PoolSummary pool, SortedSet<NodeId> nodes, List<String> reasons) {
@@ -91,6 +113,12 @@ public final class ServiceHealthEvaluator {
             return State.DOWN;
         }
         reasons.addAll(pool.out);
+        ownedVip(listener).ifPresent(vip -> {
+            if (vip.state() != VipHealth.State.ANSWERED) {
+                reasons.add(vip.describe());
+            }
+            vip.conflicts().forEach(conflict -> reasons.add(conflict.describe()));
+        });
         List<String> missing = state.settings().nodes().stream()
                 .filter(node -> !nodes.contains(node)
                         && !JoinProgress.isJoining(state, node)
@@ -112,6 +140,14 @@ public final class ServiceHealthEvaluator {
     }
 
     private List<String> noForwardingNodeReasons(Listener listener) {
+        Optional<VipHealth> vip = ownedVip(listener);
+        if (vip.isPresent()) {
+            return List.of(
+                    vip.get().state() == VipHealth.State.ANSWERED
+                            ? "the owner of VIP %s has no verified slot table; see 'lbctl cluster status'"
+                                    .formatted(listener.vip())
+                            : vip.get().describe());
+        }
         List<String> reasons = new ArrayList<>(forwarding.exportProblems(listener.vip()));
         if (reasons.isEmpty()) {
             reasons.add("no node is announcing the VIP with a verified slot table; see 'lbctl cluster status'");

@@ -24,6 +24,7 @@ import io.quorumlb.proto.v1.PoolEvent;
 import io.quorumlb.proto.v1.SegmentEvent;
 import io.quorumlb.proto.v1.ServiceEvent;
 import io.quorumlb.proto.v1.TimedMember;
+import io.quorumlb.proto.v1.VipEvent;
 import io.quorumlb.proto.v1.WatchResponse;
 
 /** Converts committed changes to watch responses. */
@@ -91,6 +92,14 @@ final class WatchCodec {
                         .setSegmentId(gateway.segmentId())
                         .setHome(gateway.home().value())
                         .setOwner(owner.value()));
+            case ClusterChange.VipChanged(var vip, var ownership) -> {
+                var vipEvent = VipEvent.newBuilder().setAddress(vip.toString());
+                ownership.ifPresent(owner -> {
+                    vipEvent.setOwner(owner.node().value()).setRevision(owner.revision());
+                    owner.previousOwners().forEach(node -> vipEvent.addPreviousOwners(node.value()));
+                });
+                yield event.setVip(vipEvent);
+            }
             case ClusterChange.SlotFunctionChanged(var function) ->
                 event.setSlotFunction(WireEnums.SLOT_FUNCTION.toWire(function));
             case ClusterChange.FeatureLevelChanged(int level) -> event.setFeatureLevel(level);

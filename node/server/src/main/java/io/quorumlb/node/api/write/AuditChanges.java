@@ -24,10 +24,16 @@ import java.util.stream.Collectors;
 public final class AuditChanges {
     private static final int NAMED_MAX = 3;
 
+    /** The audit trail is part of every snapshot, so a large rebalance records only its first moves. */
+    private static final int VIPS_MAX = 32;
+
     private AuditChanges() {}
 
-    /** Returns a command's changes to nodes and to the slot function, which no revision records. */
+    /** Returns a command's changes to nodes, VIP owners and the slot function, which no revision records. */
     static List<AuditChange> outsideConfiguration(ClusterState before, Command command) {
+        if (command instanceof Command.AssignVips assign) {
+            return vipOwners(before, assign);
+        }
         if (!(command instanceof Command.SetNode
                 || command instanceof Command.RemoveNode
                 || command instanceof Command.SetMaintenance
@@ -56,6 +62,21 @@ public final class AuditChanges {
         }
         return fields.stream()
                 .filter(field -> !field.before().equals(field.after()))
+                .toList();
+    }
+
+    private static List<AuditChange> vipOwners(ClusterState before, Command.AssignVips assign) {
+        return assign.assignments().stream()
+                .map(move -> new AuditChange(
+                        "vip " + move.vip(),
+                        "owner",
+                        before.ownership()
+                                .owner(move.vip())
+                                .map(owner -> owner.node().value())
+                                .orElse(""),
+                        move.owner().value()))
+                .filter(field -> !field.before().equals(field.after()))
+                .limit(VIPS_MAX)
                 .toList();
     }
 

@@ -112,6 +112,20 @@ public final class WriteExecutor {
         }
     }
 
+    /**
+     * Commits a harmless first step of the current request, with an audit record of its own. A retry of the request
+     * may repeat it.
+     *
+     * @throws StatusRuntimeException if the command was not committed
+     */
+    public void prepare(Command command) throws InterruptedException {
+        Origin origin = Commands.origin(WriteOptions.getDefaultInstance(), OriginCodec.content(command));
+        if (writes.propose(entry(WritePlan.of(command), origin, origin.content()))
+                instanceof Outcome.Rejected rejection) {
+            throw ApiErrors.rejected(rejection);
+        }
+    }
+
     private Command.Requested entry(WritePlan plan, Origin origin, String levelOneDigest) {
         ClusterState cluster = watch.current().cluster();
         Origin expecting = plan.withPrecondition(origin);

@@ -15,6 +15,7 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.model.SlotHashing;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.consensus.revision.RevisionHistory;
 import io.quorumlb.consensus.revision.Timers;
 import io.quorumlb.maglev.HashAlgoVersion;
@@ -104,7 +105,8 @@ final class GossipTrafficBench {
                 RequestCache.none(),
                 Timers.none(),
                 0,
-                RevisionHistory.none());
+                RevisionHistory.none(),
+                Ownership.NONE);
     }
 
     private void send(NodeId from, NodeId to, GossipMessage message) {

@@ -1,8 +1,8 @@
 package io.quorumlb.node.core.gateway.state;
 
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -12,33 +12,41 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The state of gateway failover. Every node keeps it, so that a new leader has it at once.
+ * The state of gateway and VIP failover. Every node keeps it, so that a new leader has it at once.
  *
  * @param observingSince the process start or the end of its last pause; no peer counts as silent for longer
  * @param paths the datapath probe results for silent nodes
  * @param stability the recent stability of each node
- * @param advertisements the gateways that this node advertises
- * @param advertisedInputs the inputs of the advertisements, once all were sent
+ * @param advertisements the gateway addresses and VIPs that this node advertises
+ * @param advertisedInputs the inputs from which the advertisements were last updated
+ * @param nextAdvertisement the time at which the next advertisement is due; empty if all were sent
  * @param nextCheck the time of the next stability check and plan
  * @param proposed the assignment in flight
  * @param blockedUntil the time after which another may be proposed even if that one was not applied
+ * @param nextClaims the time at which this node next claims its VIPs from its peers
+ * @param vips this node as an owner of VIPs
+ * @param vipFailover the leader's assignment of VIPs
  */
 @RecordBuilder
 public record GatewayState(
         MonotonicTime observingSince,
         SortedMap<NodeId, PeerPathState> paths,
         SortedMap<NodeId, NodeStability> stability,
-        SortedMap<GatewayId, GatewayArpState> advertisements,
+        SortedMap<IpAddress, GatewayArpState> advertisements,
         DecisionInputs advertisedInputs,
+        Optional<MonotonicTime> nextAdvertisement,
         MonotonicTime nextCheck,
         Optional<Command.AssignGateways> proposed,
-        MonotonicTime blockedUntil)
+        MonotonicTime blockedUntil,
+        MonotonicTime nextClaims,
+        VipOwnerState vips,
+        VipFailoverState vipFailover)
         implements GatewayStateBuilder.With {
     public GatewayState {
         paths = Collections.unmodifiableSortedMap(new TreeMap<>(paths));
         // An unmodifiable map keeps its identity, which makes comparisons cheap.
         stability = Collections.unmodifiableSortedMap(stability);
-        advertisements = Collections.unmodifiableSortedMap(new TreeMap<>(advertisements));
+        advertisements = Collections.unmodifiableSortedMap(advertisements);
     }
 
     public static GatewayState initial(MonotonicTime now) {
@@ -48,9 +56,13 @@ public record GatewayState(
                 new TreeMap<>(),
                 new TreeMap<>(),
                 DecisionInputs.NOTHING,
+                Optional.empty(),
                 now,
                 Optional.empty(),
-                now);
+                now,
+                now,
+                VipOwnerState.initial(now),
+                VipFailoverState.initial(now));
     }
 
     /** Resets the state after a pause, which invalidates all silence and stability timers and all advertisements. */
@@ -70,6 +82,7 @@ public record GatewayState(
                 ? this
                 : with().advertisements(new TreeMap<>())
                         .advertisedInputs(DecisionInputs.NOTHING)
+                        .nextAdvertisement(Optional.empty())
                         .build();
     }
 

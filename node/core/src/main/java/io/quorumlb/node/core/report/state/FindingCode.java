@@ -27,6 +27,21 @@ public enum FindingCode {
                     + " BGP session and has its slot table.",
             "No node is forwarding traffic for these listeners. Run 'lbctl cluster status' to see each"
                     + " node's reason."),
+    VIP_UNANSWERED(
+            "vip-unanswered",
+            Severity.ERROR,
+            "No node is verified to answer ARP/ND for an owned VIP and to forward its traffic, so its listeners are"
+                    + " down.",
+            "Run 'lbctl vip list' and 'lbctl cluster status'. Another node takes over only with a quorum, and only if"
+                    + " it is in service, has a link to the VIP's segment and has verified its switch."),
+    VIP_CONFLICT(
+            "vip-conflict",
+            Severity.ERROR,
+            "A host outside the cluster also answers ARP/ND for an owned VIP, so some clients bypass the load"
+                    + " balancer. The owner keeps answering.",
+            "Remove the address from the host with that MAC address, or choose another VIP. A member of a direct pool"
+                    + " must have the VIP on its loopback interface only, with arp_ignore=1 and arp_announce=2. The"
+                    + " finding clears within 15 s."),
     SWITCH_UNREACHABLE(
             "switch-unreachable",
             Severity.ERROR,

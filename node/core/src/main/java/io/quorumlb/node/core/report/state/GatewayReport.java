@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.report.state;
 
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.net.IpAddress;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -9,18 +10,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A node's report on gateways and its local addresses.
+ * A node's report on gateways, owned VIPs and its local addresses.
  *
  * @param addresses its local address by segment name, at which other nodes probe its datapath
  * @param responding the nodes that are silent on gossip but whose datapath responded to this node
  * @param servedGateways the gateway addresses for which its switch is verified to respond
  * @param uplinkAddresses its local addresses on the uplink
+ * @param links its links by segment name
+ * @param vips the VIPs that it owns
  */
 public record GatewayReport(
         SortedMap<String, IpAddress> addresses,
         SortedSet<NodeId> responding,
         SortedSet<IpAddress> servedGateways,
-        SortedSet<IpAddress> uplinkAddresses) {
+        SortedSet<IpAddress> uplinkAddresses,
+        SortedMap<String, NodeLink> links,
+        VipReport vips) {
     /** The empty report. */
     public static final GatewayReport NONE =
             new GatewayReport(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
@@ -30,5 +35,15 @@ public record GatewayReport(
         responding = Collections.unmodifiableSortedSet(new TreeSet<>(responding));
         servedGateways = Collections.unmodifiableSortedSet(new TreeSet<>(servedGateways));
         uplinkAddresses = Collections.unmodifiableSortedSet(new TreeSet<>(uplinkAddresses));
+        links = Collections.unmodifiableSortedMap(new TreeMap<>(links));
+    }
+
+    /** Creates the report of a version that reports neither links nor owned VIPs. */
+    public GatewayReport(
+            SortedMap<String, IpAddress> addresses,
+            SortedSet<NodeId> responding,
+            SortedSet<IpAddress> servedGateways,
+            SortedSet<IpAddress> uplinkAddresses) {
+        this(addresses, responding, servedGateways, uplinkAddresses, new TreeMap<>(), VipReport.NONE);
     }
 }

@@ -85,6 +85,11 @@ public record NodeReport(
         return announced && routes.gap(vip).isEmpty();
     }
 
+    /** Returns the reason why {@link #announces} is false for the VIP. */
+    public String whyNotAnnounced(IpAddress vip) {
+        return routes.gap(vip).map(RouteGap::reason).orElse(notAnnouncedReason);
+    }
+
     /** Returns the part of the report that does not change with time alone, without the pools. */
     public NodeReport withoutPoolsAndAges() {
         return with().datapath(datapath.withReadBackAge(Duration.ZERO))

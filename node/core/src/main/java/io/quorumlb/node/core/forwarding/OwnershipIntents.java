@@ -1,0 +1,71 @@
+package io.quorumlb.node.core.forwarding;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.ownership.Ownership;
+import io.quorumlb.consensus.ownership.VipOwner;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
+import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
+import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentVip;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Derives the addresses, the owned VIPs and the peers of a segment's port from the committed state alone. */
+final class OwnershipIntents {
+    private OwnershipIntents() {}
+
+    /** Returns the port with its addresses, its VIPs and its peers. */
+    static SegmentPort segmentPort(Port port, ClusterState cluster, Segment segment, NodeId self) {
+        SortedSet<MacAddress> peers = new TreeSet<>();
+        cluster.nodeMacs().keySet().stream()
+                .filter(node -> !node.equals(self))
+                .forEach(node -> cluster.ownership().mac(node, segment.name()).ifPresent(peers::add));
+        return new SegmentPort(port, cluster.gatewaysOf(segment, self))
+                .withSources(segment.sourcesOf(self))
+                .withVips(vips(cluster, segment, self))
+                .withPeers(peers)
+                .withRelayed(relayed(cluster, segment, self));
+    }
+
+    private static SortedMap<IpAddress, SegmentVip> vips(ClusterState cluster, Segment segment, NodeId self) {
+        Ownership ownership = cluster.ownership();
+        SortedMap<IpAddress, SegmentVip> vips = new TreeMap<>();
+        cluster.model().ownedVips().forEach((vip, home) -> {
+            if (home.id() == segment.id()) {
+                Optional<VipOwner> owner = ownership.owner(vip);
+                vips.put(
+                        vip,
+                        new SegmentVip(
+                                owner.map(VipOwner::node).equals(Optional.of(self))
+                                        && VipWithdrawal.reason(cluster, vip).isEmpty(),
+                                owner.map(VipOwner::revision).orElse(0L),
+                                owner.flatMap(it -> ownership.mac(it.node(), segment.name())),
+                                owner.flatMap(it -> it.predecessorOf(self))
+                                        .flatMap(previous -> ownership.mac(previous, segment.name()))));
+            }
+        });
+        return vips;
+    }
+
+    /**
+     * Returns the addresses that this node has taken over, each with its preferred owner's MAC address. That node holds
+     * the source NAT connections that use them.
+     */
+    private static SortedMap<IpAddress, MacAddress> relayed(ClusterState cluster, Segment segment, NodeId self) {
+        SortedMap<IpAddress, MacAddress> relayed = new TreeMap<>();
+        cluster.movedGateways().forEach((gateway, owner) -> {
+            if (gateway.segmentId() == segment.id() && owner.equals(self)) {
+                cluster.ownership()
+                        .mac(gateway.home(), segment.name())
+                        .ifPresent(mac -> cluster.addressesOf(gateway).forEach(address -> relayed.put(address, mac)));
+            }
+        });
+        return relayed;
+    }
+}

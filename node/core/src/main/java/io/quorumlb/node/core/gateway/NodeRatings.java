@@ -1,0 +1,195 @@
+package io.quorumlb.node.core.gateway;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.gateway.state.NodeStability;
+import io.quorumlb.node.core.gateway.state.PeerPathState;
+import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.report.state.InstallState;
+import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Rates the nodes as owners of gateway addresses and VIPs. Every node keeps the ratings, so a new leader has them at
+ * once.
+ *
+ * <p>A node counts as failed if it is out of service or in maintenance, reports its switch down for longer than a
+ * switch restart takes, or is silent on both gossip and its datapath. A controller crash alone moves nothing: the
+ * switch keeps forwarding and the restarted controller finds it unchanged.
+ */
+public final class NodeRatings {
+    /** Longer than a switch restart takes. */
+    private static final Duration SWITCH_RESTART_GRACE = Duration.ofSeconds(1);
+
+    /** By then the watchdog has demoted the routes, and no controller updates the switch. */
+    public static final Duration CONTROLLER_DOWN_LIMIT = Duration.ofSeconds(20);
+
+    /** Nodes do not all start at the same time. */
+    private static final Duration STARTUP_GRACE = Duration.ofSeconds(10);
+
+    /** The same limit as for node reachability in the cluster view. */
+    private static final Duration REACHABLE_LIMIT = Duration.ofSeconds(2);
+
+    /** Keeps gateways from flapping with an unstable node. */
+    private static final Duration FAILBACK_DELAY = Duration.ofSeconds(10);
+
+    /** Two heartbeats. One late heartbeat on a busy host must not skew the spread of the VIPs. */
+    private static final Duration HEARD_LIMIT = Duration.ofSeconds(1);
+
+    private NodeRatings() {}
+
+    /** Updates the stability of every node. */
+    static void update(StepContext step, MonotonicTime nextCheck) {
+        SortedMap<NodeId, NodeStability> stability = new TreeMap<>();
+        for (NodeId node : step.settings.nodes()) {
+            NodeStability before = step.gateways.stability().getOrDefault(node, NodeStability.NONE);
+            boolean steady = isSteady(step, node) && (before.steadySince().isPresent() || isVerified(step, node));
+            stability.put(node, before.next(withoutSwitch(step, node), steady, isInContact(step, node), step.now));
+        }
+        step.gateways = step.gateways.withStability(stability, nextCheck);
+    }
+
+    /** Returns true if a node's controller is running and its last report is recent. */
+    public static boolean isHeard(StepContext step, NodeId node) {
+        return node.equals(step.settings.self())
+                || Optional.ofNullable(step.gossip.peers().get(node))
+                        .flatMap(held -> held.age(step.now))
+                        .filter(age -> age.compareTo(HEARD_LIMIT) < 0)
+                        .isPresent();
+    }
+
+    /**
+     * Returns true if no heartbeat of a majority of the voters is overdue. A leader that is cut off takes all other
+     * nodes for dead before it learns that it no longer leads.
+     */
+    public static boolean hearsMajority(StepContext step) {
+        return step.settings.voters().stream()
+                        .filter(node -> !PeerPathProbe.silent(step, node) && isHeard(step, node))
+                        .count()
+                >= step.settings.majority();
+    }
+
+    /** Returns true if a node's controller is silent but its switch responds to some node's probes. */
+    public static boolean respondsWithoutController(StepContext step, NodeId node) {
+        return PeerPathProbe.silent(step, node) && PeerPathProbe.finding(step, node) == PeerPathState.Result.ANSWERS;
+    }
+
+    /** Returns true if a node no longer forwards the packets that are sent to it, whatever its service state. */
+    public static boolean isGone(StepContext step, NodeId node) {
+        if (!step.settings.nodes().contains(node)) {
+            return true;
+        }
+        if (!PeerPathProbe.silent(step, node)) {
+            return hasLostSwitch(step, node);
+        }
+        return switch (PeerPathProbe.finding(step, node)) {
+            case ANSWERS -> false;
+            case DEAD -> true;
+            case UNDECIDED -> PeerPathProbe.silence(step, node).compareTo(CONTROLLER_DOWN_LIMIT) > 0;
+        };
+    }
+
+    private static boolean isInContact(StepContext step, NodeId node) {
+        if (!PeerPathProbe.silent(step, node)) {
+            return true;
+        }
+        return switch (PeerPathProbe.finding(step, node)) {
+            case ANSWERS -> true;
+            case DEAD -> false;
+            case UNDECIDED -> PeerPathProbe.silence(step, node).compareTo(REACHABLE_LIMIT) < 0;
+        };
+    }
+
+    private static boolean hasLostSwitch(StepContext step, NodeId node) {
+        return step.gateways
+                .stability()
+                .getOrDefault(node, NodeStability.NONE)
+                .switchDownSince()
+                .filter(since -> step.now.since(since).compareTo(SWITCH_RESTART_GRACE) > 0)
+                .isPresent();
+    }
+
+    /** Returns the reason why the node must own neither gateways nor VIPs; empty if it may. */
+    public static Optional<String> failureReason(StepContext step, NodeId node) {
+        if (!step.log.cluster().inService(node)) {
+            return Optional.of("is out of service");
+        }
+        if (!step.log.cluster().nodes().isForwarding(node)) {
+            return Optional.of("is in maintenance");
+        }
+        if (hasLostSwitch(step, node)) {
+            return Optional.of("cannot reach its switch");
+        }
+        return PeerPathProbe.silent(step, node) ? silenceReason(step, node) : Optional.empty();
+    }
+
+    private static Optional<String> silenceReason(StepContext step, NodeId node) {
+        Duration silence = PeerPathProbe.silence(step, node);
+        if (report(step, node).isEmpty()) {
+            return silence.compareTo(STARTUP_GRACE) > 0 ? Optional.of("has never reported") : Optional.empty();
+        }
+        String silent = "silent for %d ms".formatted(silence.toMillis());
+        if (silence.compareTo(CONTROLLER_DOWN_LIMIT) > 0) {
+            return Optional.of(silent + " and its controller has not restarted");
+        }
+        return PeerPathProbe.finding(step, node) == PeerPathState.Result.DEAD
+                ? Optional.of(silent + " and its datapath does not respond")
+                : Optional.empty();
+    }
+
+    static GatewayCandidate candidacy(StepContext step, NodeId node) {
+        Optional<MonotonicTime> steady =
+                step.gateways.stability().getOrDefault(node, NodeStability.NONE).steadySince();
+        if (steady.isEmpty() || PeerPathProbe.silent(step, node)) {
+            return GatewayCandidate.HOLDS;
+        }
+        return step.now.since(steady.get()).compareTo(FAILBACK_DELAY) >= 0
+                ? GatewayCandidate.SETTLED
+                : GatewayCandidate.TAKES;
+    }
+
+    private static Optional<NodeReport> report(StepContext step, NodeId node) {
+        return Optional.ofNullable(step.gossip.peers().get(node)).flatMap(PeerRecord::report);
+    }
+
+    private static boolean withoutSwitch(StepContext step, NodeId node) {
+        return node.equals(step.settings.self())
+                ? step.datapath.snapshot().isEmpty() && !step.datapath.dump().isUntried()
+                : report(step, node)
+                        .filter(nodeReport -> nodeReport.datapath().failed())
+                        .isPresent();
+    }
+
+    private static boolean isSteady(StepContext step, NodeId node) {
+        if (!step.log.cluster().nodes().isForwarding(node)) {
+            return false;
+        }
+        if (node.equals(step.settings.self())) {
+            return step.log.caughtUp()
+                    && step.datapath.snapshot().isPresent()
+                    && step.service.wantsOut().isEmpty();
+        }
+        return PeerPathProbe.silence(step, node).compareTo(REACHABLE_LIMIT) < 0
+                && report(step, node).filter(NodeRatings::forwards).isPresent();
+    }
+
+    /** A node becomes stable only after a verification: before that, INSTALLING may mean an empty switch. */
+    private static boolean isVerified(StepContext step, NodeId node) {
+        return node.equals(step.settings.self())
+                ? step.datapath.verified().isPresent()
+                : report(step, node).stream().allMatch(NodeReport::settled);
+    }
+
+    /** A node that is installing the next generation forwards with one of the two. */
+    private static boolean forwards(NodeReport report) {
+        return report.datapath().connected()
+                && report.wantsOut().isEmpty()
+                && report.pools().stream()
+                        .allMatch(pool ->
+                                pool.state() == InstallState.CONVERGED || pool.state() == InstallState.INSTALLING);
+    }
+}

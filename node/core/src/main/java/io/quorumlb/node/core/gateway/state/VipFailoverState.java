@@ -1,0 +1,46 @@
+package io.quorumlb.node.core.gateway.state;
+
+import io.quorumlb.consensus.ownership.Ownership;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.memo.DecisionInputs;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The leader's progress in assigning owned VIPs.
+ *
+ * @param nextCheck the time of the next check
+ * @param plannedInputs the inputs of the last plan that found nothing to do
+ * @param unanswered the VIPs that their owner should answer for and does not
+ * @param proposedFrom the ownership from which the last proposal was planned
+ * @param blockedUntil the time after which another proposal may be planned from that same ownership
+ * @param expiry the ownership revision whose previous owners expire next; empty if none do
+ */
+@RecordBuilder
+public record VipFailoverState(
+        MonotonicTime nextCheck,
+        DecisionInputs plannedInputs,
+        SortedMap<IpAddress, Unanswered> unanswered,
+        Optional<Ownership> proposedFrom,
+        MonotonicTime blockedUntil,
+        Optional<Expiry> expiry)
+        implements VipFailoverStateBuilder.With {
+    /** The time since which a VIP has been unanswered at one ownership revision. */
+    public record Unanswered(long revision, MonotonicTime since) {}
+
+    /** The time at which the moves up to an ownership revision are a day old at least. */
+    public record Expiry(long revision, MonotonicTime at) {}
+
+    public VipFailoverState {
+        unanswered = Collections.unmodifiableSortedMap(unanswered);
+    }
+
+    public static VipFailoverState initial(MonotonicTime now) {
+        return new VipFailoverState(
+                now, DecisionInputs.NOTHING, new TreeMap<>(), Optional.empty(), now, Optional.empty());
+    }
+}

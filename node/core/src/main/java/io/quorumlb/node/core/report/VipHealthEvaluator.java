@@ -1,0 +1,143 @@
+package io.quorumlb.node.core.report;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.ownership.Ownership;
+import io.quorumlb.consensus.ownership.VipOwner;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.forwarding.VipWithdrawal;
+import io.quorumlb.node.core.gateway.NodeRatings;
+import io.quorumlb.node.core.report.ClusterView.NodeView;
+import io.quorumlb.node.core.report.VipHealth.State;
+import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.node.core.report.state.VipConflict;
+import io.quorumlb.node.core.report.state.VipReport;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Evaluates the status of owned VIPs from the committed state and their owners' reports. */
+public final class VipHealthEvaluator {
+    private final NodeState state;
+    private final MonotonicTime now;
+    private final StepContext ratings;
+    private final SortedMap<NodeId, NodeView> views = new TreeMap<>();
+
+    /** Creates an evaluator for one node's view of the cluster. */
+    public VipHealthEvaluator(NodeState state, MonotonicTime now) {
+        this.state = state;
+        this.now = now;
+        this.ratings = new StepContext(state, now);
+    }
+
+    /** Returns the status of every owned VIP, by address. */
+    public List<VipHealth> all() {
+        return state.cluster().model().ownedVips().keySet().stream()
+                .map(this::of)
+                .toList();
+    }
+
+    /** Returns the status of an owned VIP. */
+    public VipHealth of(IpAddress vip) {
+        Optional<VipOwner> owner = state.cluster().ownership().owner(vip);
+        Optional<String> withdrawal = VipWithdrawal.reason(state.cluster(), vip);
+        if (withdrawal.isPresent()) {
+            return new VipHealth(vip, owner, State.WITHDRAWN, withdrawal.get(), List.of());
+        }
+        if (owner.isEmpty()) {
+            return new VipHealth(vip, owner, State.UNANSWERED, whyUnassigned(vip), List.of());
+        }
+        NodeId node = owner.get().node();
+        Optional<NodeReport> report = report(node);
+        if (report.isEmpty()) {
+            boolean responds = NodeRatings.respondsWithoutController(ratings, node)
+                    && view(node)
+                            .record()
+                            .filter(last ->
+                                    problem(last.report(), vip, owner.get()).isEmpty())
+                            .isPresent();
+            return new VipHealth(
+                    vip,
+                    owner,
+                    responds ? State.UNVERIFIED : State.UNANSWERED,
+                    responds
+                            ? "the controller of its owner %s is unreachable, but the switch still responds"
+                                    .formatted(node)
+                            : "its owner %s is unreachable%s".formatted(node, withoutQuorum()),
+                    List.of());
+        }
+        List<VipConflict> conflicts = report.get().gateways().vips().conflicts().stream()
+                .filter(conflict -> conflict.vip().equals(vip))
+                .toList();
+        return problem(report.get(), vip, owner.get())
+                .map(problem -> new VipHealth(
+                        vip,
+                        owner,
+                        isForwardedMeanwhile(report.get(), vip, owner.get()) ? State.UNVERIFIED : State.UNANSWERED,
+                        "its owner %s %s%s".formatted(node, problem, withoutQuorum()),
+                        conflicts))
+                .orElseGet(() -> new VipHealth(vip, owner, State.ANSWERED, "", conflicts));
+    }
+
+    /** Returns the reason why the owner does not serve the VIP, as a predicate; empty if it does. */
+    private static Optional<String> problem(NodeReport report, IpAddress vip, VipOwner owner) {
+        VipReport vips = report.gateways().vips();
+        if (report.datapath().failed()) {
+            return Optional.of("cannot reach its switch");
+        }
+        if (!vips.answers(vip, owner)) {
+            return Optional.of(
+                    vips.yielded().contains(vip)
+                            ? "has yielded it to a claim with a higher revision"
+                            : "has not verified yet that it answers");
+        }
+        return report.announces(vip)
+                ? Optional.empty()
+                : Optional.of("does not forward it: " + report.whyNotAnnounced(vip));
+    }
+
+    /** Covers an owner whose controller is starting, and the moments before and after a planned move. */
+    private boolean isForwardedMeanwhile(NodeReport report, IpAddress vip, VipOwner owner) {
+        VipReport vips = report.gateways().vips();
+        if (report.datapath().failed()) {
+            return false;
+        }
+        if (vips.verifiedRevision() >= owner.revision()) {
+            // A node in maintenance withdraws at once, but its switch keeps forwarding.
+            return vips.answers(vip, owner)
+                    && state.cluster().nodes().maintenance(owner.node()).isPresent();
+        }
+        // A starting controller has not changed the switch yet.
+        boolean starting = vips.verifiedRevision() == 0 && report.datapath().flowModsSent() == 0;
+        return starting || !owner.previousOwners().isEmpty();
+    }
+
+    private String whyUnassigned(IpAddress vip) {
+        if (state.cluster().featureLevel() < Ownership.SINCE) {
+            return "it has no owner until all nodes are upgraded to feature level " + Ownership.SINCE;
+        }
+        String segment =
+                state.cluster().model().segmentOf(vip).map(Segment::name).orElse("");
+        return state.log().isLeaderless()
+                ? "it has no owner" + withoutQuorum()
+                : "it has no owner yet: the leader needs a node in service with a link to segment " + segment;
+    }
+
+    private String withoutQuorum() {
+        return state.log().isLeaderless() ? ", and no node takes over without a leader" : "";
+    }
+
+    private Optional<NodeReport> report(NodeId node) {
+        return view(node)
+                .freshReport()
+                .filter(report -> report.datapath().failed() || !NodeRatings.isGone(ratings, node));
+    }
+
+    private NodeView view(NodeId node) {
+        return views.computeIfAbsent(node, _ -> ClusterViews.view(state, node, now));
+    }
+}

@@ -1,0 +1,51 @@
+package io.quorumlb.node.core.vip;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.ownership.NodeLink;
+import io.quorumlb.net.Forwarding;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Plans the commit of the MAC addresses that the nodes report. Flows that name a peer then depend on the committed
+ * state alone, so a restarted controller finds them unchanged.
+ */
+final class LinkRegistration {
+    private LinkRegistration() {}
+
+    /** Returns the command that brings the committed links up to date; empty if they are, or no flow needs them. */
+    static Optional<Command> change(ClusterState cluster, SortedMap<NodeId, VipCandidate> nodes) {
+        SortedMap<NodeId, SortedMap<String, NodeLink>> changed = new TreeMap<>();
+        // A restored cluster may have other nodes.
+        cluster.nodeMacs().keySet().stream()
+                .filter(node -> !nodes.containsKey(node))
+                .forEach(node -> changed.put(node, new TreeMap<>()));
+        nodes.forEach((node, candidate) -> candidate
+                .report()
+                .filter(_ -> candidate.heard())
+                .ifPresent(report -> {
+                    // A link stays committed while its node does not report it, as after a start.
+                    SortedMap<String, NodeLink> links =
+                            new TreeMap<>(cluster.ownership().linksOf(node));
+                    links.putAll(report.gateways().links());
+                    if (!links.equals(cluster.ownership().linksOf(node))) {
+                        changed.put(node, links);
+                    }
+                }));
+        return changed.isEmpty() || !areNeeded(cluster, changed)
+                ? Optional.empty()
+                : Optional.of(new Command.SetNodeLinks(changed));
+    }
+
+    private static boolean areNeeded(ClusterState cluster, SortedMap<NodeId, SortedMap<String, NodeLink>> reported) {
+        return !cluster.nodeMacs().isEmpty()
+                || !cluster.model().ownedVips().isEmpty()
+                || reported.values().stream()
+                        .flatMap(links -> links.values().stream())
+                        .anyMatch(NodeLink::shared)
+                || cluster.model().pools().values().stream().anyMatch(pool -> pool.forwarding() != Forwarding.NAT);
+    }
+}

@@ -1,0 +1,214 @@
+package io.quorumlb.node.core.vip;
+
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.ownership.Ownership;
+import io.quorumlb.consensus.ownership.VipAssignment;
+import io.quorumlb.consensus.ownership.VipOwner;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.forwarding.VipWithdrawal;
+import io.quorumlb.node.core.gateway.NodeRatings;
+import io.quorumlb.node.core.gateway.state.VipFailoverState;
+import io.quorumlb.node.core.gateway.state.VipFailoverState.Expiry;
+import io.quorumlb.node.core.gateway.state.VipFailoverState.Unanswered;
+import io.quorumlb.node.core.memo.DecisionInputs;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEffect.Severity;
+import io.quorumlb.node.core.state.StepContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Assigns owners to VIPs, on the leader: to new VIPs, to those of a {@linkplain NodeRatings failed} node, and to those
+ * that a running node does not serve. A VIP never returns to a recovered node by itself, because every move is a risk.
+ */
+public final class VipFailover {
+    private static final Duration PERIOD = Duration.ofMillis(50);
+
+    /** The time that an owner has to install and verify a VIP, or to repair it. */
+    private static final Duration UNANSWERED_LIMIT = Duration.ofSeconds(3);
+
+    /** Limits the rate of Raft entries that forged claims can cause. */
+    private static final Duration RENEWAL_DELAY = Duration.ofSeconds(1);
+
+    private static final Duration PREVIOUS_OWNERS_KEPT = Duration.ofDays(1);
+    private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration RETRY = Duration.ofMillis(200);
+
+    /** Keeps an entry far below the size limit. The next proposal has the rest. */
+    private static final int ASSIGNMENTS_MAX = 10_000;
+
+    private final StepContext step;
+    private final ClusterState cluster;
+    private final SortedMap<NodeId, VipCandidate> candidates;
+    private final SortedMap<IpAddress, Unanswered> timers = new TreeMap<>();
+    private final SortedMap<IpAddress, NodeId> renewals = new TreeMap<>();
+    private final SortedSet<String> reasons = new TreeSet<>();
+
+    private VipFailover(StepContext step) {
+        this.step = step;
+        this.cluster = step.log.cluster();
+        this.candidates = VipCandidate.all(step);
+    }
+
+    /** Allows another proposal soon, whatever the outcome. A committed change allows one at once. */
+    public static void onProposalFinished(StepContext step) {
+        update(step, step.gateways.vipFailover().withBlockedUntil(step.now.plus(RETRY)));
+    }
+
+    public static void tick(StepContext step) {
+        VipFailoverState state = step.gateways.vipFailover();
+        boolean leads = step.log.leadership() instanceof Leadership.Leading && step.log.caughtUp();
+        if (!leads || step.log.cluster().featureLevel() < Ownership.SINCE) {
+            if (!state.unanswered().isEmpty() || state.proposedFrom().isPresent()) {
+                update(step, VipFailoverState.initial(step.now));
+            }
+            return;
+        }
+        if (!step.now.reached(state.nextCheck())) {
+            return;
+        }
+        update(step, state.withNextCheck(step.now.plus(PERIOD)));
+        boolean inFlight = !step.now.reached(state.blockedUntil())
+                && state.proposedFrom().equals(Optional.of(step.log.cluster().ownership()));
+        // A leader that is cut off commits nothing, but its entries could be committed after the partition.
+        if (!inFlight && NodeRatings.hearsMajority(step)) {
+            new VipFailover(step).check();
+        }
+    }
+
+    private void check() {
+        DecisionInputs inputs = inputs();
+        VipFailoverState before = step.gateways.vipFailover();
+        long expired = before.expiry()
+                .filter(next -> step.now.reached(next.at()))
+                .map(Expiry::revision)
+                .orElse(0L);
+        if (expired == 0 && before.unanswered().isEmpty() && inputs.isSameAs(before.plannedInputs())) {
+            return;
+        }
+        Optional<Command> assignment = planAssignment(expired);
+        // A node without a committed link cannot own a VIP, but a failover does not wait for one.
+        Optional<Command> command = assignment.or(() -> LinkRegistration.change(cluster, candidates));
+        var next = before.with()
+                .unanswered(timers)
+                .expiry(before.expiry().filter(_ -> expired == 0).or(this::nextExpiry))
+                .plannedInputs(command.isPresent() ? DecisionInputs.NOTHING : inputs);
+        command.ifPresent(proposal -> {
+            next.proposedFrom(Optional.of(cluster.ownership())).blockedUntil(step.now.plus(PROPOSAL_TIMEOUT));
+            step.emit(new NodeEffect.Propose(proposal));
+        });
+        update(step, next.build());
+    }
+
+    /** A new leader starts the day again, which only keeps the previous owners for longer. */
+    private Optional<Expiry> nextExpiry() {
+        boolean needed = cluster.vipOwners().entrySet().stream()
+                .anyMatch(vip -> !vip.getValue().previousOwners().isEmpty()
+                        && VipOwner.previousOwnersExpire(cluster.model(), vip.getKey()));
+        return needed
+                ? Optional.of(new Expiry(cluster.ownership().lastRevision(), step.now.plus(PREVIOUS_OWNERS_KEPT)))
+                : Optional.empty();
+    }
+
+    private DecisionInputs inputs() {
+        List<Object> inputs = new ArrayList<>(List.of(step.settings, cluster));
+        candidates
+                .values()
+                .forEach(node ->
+                        inputs.addAll(List.of(node.failure().isPresent(), node.gone(), node.heard(), node.report())));
+        return new DecisionInputs(inputs);
+    }
+
+    private Optional<Command> planAssignment(long expired) {
+        var plan = new VipPlan(cluster, candidates);
+        SortedSet<NodeId> lost = new TreeSet<>();
+        for (IpAddress vip : cluster.model().ownedVips().keySet()) {
+            Optional<VipOwner> owner = cluster.ownership().owner(vip);
+            Optional<String> reason = owner.isPresent() ? reasonToMove(vip, owner.get()) : Optional.of("new VIP");
+            if (reason.isPresent() && plan.moveAway(vip)) {
+                reasons.add(reason.get());
+                owner.map(VipOwner::node).filter(node -> candidate(node).gone()).ifPresent(lost::add);
+            }
+            owner.ifPresent(current -> current.previousOwners().stream()
+                    .filter(node -> candidate(node).gone())
+                    .forEach(lost::add));
+        }
+        SortedMap<IpAddress, NodeId> owners = new TreeMap<>(renewals);
+        owners.putAll(plan.moves());
+        if (owners.isEmpty() && lost.isEmpty() && expired == 0) {
+            return Optional.empty();
+        }
+        List<VipAssignment> assignments = owners.entrySet().stream()
+                .limit(ASSIGNMENTS_MAX)
+                .map(entry -> new VipAssignment(
+                        entry.getKey(),
+                        entry.getValue(),
+                        OptionalLong.of(cluster.ownership()
+                                .owner(entry.getKey())
+                                .map(VipOwner::revision)
+                                .orElse(0L))))
+                .toList();
+        String reason = reasons.isEmpty() ? "previous owners are lost or have expired" : String.join("; ", reasons);
+        step.logEvent(
+                Severity.INFO,
+                "vips-proposed",
+                "VIP assignment proposed vips=%d reason=\"%s\"",
+                assignments.size(),
+                reason);
+        return Optional.of(new Command.AssignVips(assignments, lost, expired, reason, 0));
+    }
+
+    /** Returns the reason why a VIP needs another owner; empty if it stays. */
+    private Optional<String> reasonToMove(IpAddress vip, VipOwner owner) {
+        NodeId node = owner.node();
+        VipCandidate candidate = candidate(node);
+        if (candidate.failure().isPresent()) {
+            return candidate.failure().map(failure -> node + " " + failure);
+        }
+        if (candidate.serves(vip, owner) || VipWithdrawal.reason(cluster, vip).isPresent()) {
+            return Optional.empty();
+        }
+        // A new owner gets the full time.
+        Unanswered timer = Optional.ofNullable(
+                        step.gateways.vipFailover().unanswered().get(vip))
+                .filter(running -> running.revision() == owner.revision())
+                .orElseGet(() -> new Unanswered(owner.revision(), step.now));
+        timers.put(vip, timer);
+        Duration unanswered = step.now.since(timer.since());
+        long verified = candidate.vips().verifiedRevision();
+        if (candidate.heard()
+                && verified >= owner.revision()
+                && candidate.vips().yielded().contains(vip)) {
+            // The claim was forged, or came from the cluster that this one was restored from.
+            if (unanswered.compareTo(RENEWAL_DELAY) >= 0) {
+                renewals.put(vip, node);
+                reasons.add(node + " yielded to a claim that was never committed");
+            }
+            return Optional.empty();
+        }
+        // A controller that has just started knows nothing yet, while its switch keeps answering.
+        Duration limit = verified == 0 ? NodeRatings.CONTROLLER_DOWN_LIMIT : UNANSWERED_LIMIT;
+        if (unanswered.compareTo(limit) < 0) {
+            return Optional.empty();
+        }
+        return Optional.of(node + " does not serve its VIPs");
+    }
+
+    private VipCandidate candidate(NodeId node) {
+        return candidates.getOrDefault(node, VipCandidate.REMOVED);
+    }
+
+    private static void update(StepContext step, VipFailoverState state) {
+        step.gateways = step.gateways.withVipFailover(state);
+    }
+}

@@ -1,0 +1,84 @@
+package io.quorumlb.node.core.vip;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.gateway.state.VipOwnerState;
+import io.quorumlb.node.core.memo.DecisionInputs;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.report.state.VipConflict;
+import io.quorumlb.node.core.report.state.VipReport;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
+import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentVip;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Derives this node's report on its VIPs from the verified switch. While a change is installed, the last one stays. */
+public final class VipVerification {
+    private VipVerification() {}
+
+    public static void tick(StepContext step) {
+        VipOwnerState before = step.gateways.vips();
+        if (!step.log.caughtUp() || step.datapath.snapshot().isEmpty()) {
+            if (!before.verifiedInputs().equals(DecisionInputs.NOTHING)) {
+                step.gateways = step.gateways.withVips(VipOwnerState.initial(step.now));
+                step.dirty |= !before.report().equals(VipReport.NONE);
+            }
+            return;
+        }
+        step.datapath.verified().ifPresent(verified -> {
+            var inputs = DecisionInputs.of(step.log.cluster(), verified);
+            if (!inputs.isSameAs(before.verifiedInputs())) {
+                VipOwnerState after = verify(step, verified).orElse(before);
+                step.gateways = step.gateways.withVips(after.withVerifiedInputs(inputs));
+                step.dirty |= !after.report().equals(before.report());
+            }
+        });
+    }
+
+    /** Returns the new state; empty if the switch was verified for an earlier ownership. */
+    private static Optional<VipOwnerState> verify(StepContext step, SwitchIntent verified) {
+        ClusterState cluster = step.log.cluster();
+        SortedMap<IpAddress, String> answered = new TreeMap<>();
+        SortedSet<IpAddress> withdrawn = new TreeSet<>();
+        SortedSet<IpAddress> yielded = new TreeSet<>();
+        for (var entry : cluster.vipOwners().entrySet()) {
+            IpAddress vip = entry.getKey();
+            String segment = cluster.model().segmentOf(vip).map(Segment::name).orElse("");
+            Attachment attachment = step.settings.segments().get(segment);
+            boolean own = entry.getValue().node().equals(step.settings.self());
+            if (attachment == null) {
+                if (own) {
+                    withdrawn.add(vip);
+                }
+                continue;
+            }
+            SegmentPort port = verified.segments().get(segment);
+            SegmentVip installed = port == null ? null : port.vips().get(vip);
+            if (port == null
+                    || installed == null
+                    || installed.revision() != entry.getValue().revision()) {
+                return Optional.empty();
+            }
+            if (port.answers(vip)) {
+                answered.put(vip, attachment.interfaceName());
+            } else if (own) {
+                (installed.owner() ? yielded : withdrawn).add(vip);
+            }
+        }
+        VipOwnerState before = step.gateways.vips();
+        SortedMap<VipConflict, Long> conflicts = new TreeMap<>(before.conflictRounds());
+        conflicts.keySet().removeIf(conflict -> !answered.containsKey(conflict.vip()));
+        return Optional.of(before.with()
+                .report(new VipReport(cluster.ownership().lastRevision(), withdrawn, yielded, List.of()))
+                .answered(answered)
+                .build()
+                .withConflicts(conflicts));
+    }
+}
