@@ -1,5 +1,8 @@
 package io.quorumlb.node.setup;
 
+import io.quorumlb.linux.NetworkInterfaces;
+import java.util.HashMap;
+import java.util.Map;
 import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.ovs.flow.DatapathType;
@@ -40,6 +43,8 @@ public final class NetworkReconciler implements AutoCloseable {
     private final SortedMap<String, String> lastErrors = new TreeMap<>();
     /** The shared links for which setup is known to have run. */
     private final Set<SharedLink> sharedSetUp = new HashSet<>();
+    /** The index of each link's veth end that is known to be attached to the bridge. */
+    private final Map<SharedLink, Integer> attachedIndexes = new HashMap<>();
     /** The PID of the switch whose version is known to be in its database. */
     private String recordedPid = "";
 
@@ -88,6 +93,9 @@ public final class NetworkReconciler implements AutoCloseable {
         }
         for (SharedLink link : settings.shared()) {
             ensure(link.interfaceName(), () -> drift(link), () -> repair(link));
+            if (sharedSetUp.contains(link)) {
+                ensure(link.switchEnd(), () -> portDrift(link), () -> repairPort(link));
+            }
         }
         if (setUp || !sharedSetUp.isEmpty()) {
             ensure("ingress guard", () -> guard.loaded() ? "" : "was missing", guard::load);
@@ -115,6 +123,26 @@ public final class NetworkReconciler implements AutoCloseable {
     private void repair(SharedLink link) throws LinuxException {
         new SharedVeth(settings, link).repair();
         link.device().repairFilters();
+    }
+
+    /** Queries the database once per veth pair. */
+    private String portDrift(SharedLink link) throws IOException, LinuxException {
+        int index = NetworkInterfaces.index(link.switchEnd());
+        if (attachedIndexes.getOrDefault(link, 0) != index) {
+            try (var configuration = OvsdbSession.open(settings)) {
+                if (!configuration.undoRecord(link.switchEnd()).hasIndex(index)) {
+                    return "was not attached to the bridge";
+                }
+            }
+            attachedIndexes.put(link, index);
+        }
+        return "";
+    }
+
+    private void repairPort(SharedLink link) throws IOException, LinuxException {
+        try (var configuration = OvsdbSession.open(settings)) {
+            new SharedLinkTasks(settings, configuration, link).port().action().run();
+        }
     }
 
     /** A higher value is the operator's choice and stays. */

@@ -36,6 +36,7 @@ record PortUndoRecord(SortedMap<String, String> entries) {
     private static final String DOWN = PREFIX + "was-down";
     private static final String SHARED = PREFIX + "shared";
     private static final String HOST_END = PREFIX + "host-end";
+    private static final String INDEX = PREFIX + "ifindex";
     private static final String YES = "yes";
 
     PortUndoRecord {
@@ -129,6 +130,15 @@ record PortUndoRecord(SortedMap<String, String> entries) {
     Optional<SharedInterface> shared(String port) {
         return Optional.ofNullable(entries.get(SHARED))
                 .map(name -> new SharedInterface(name, entries.getOrDefault(HOST_END, ""), port));
+    }
+
+    /** Returns true if the port was added for the interface with this index, and not for an earlier one of that name. */
+    boolean hasIndex(int index) {
+        return Integer.toString(index).equals(entries.get(INDEX));
+    }
+
+    PortUndoRecord withIndex(int index) {
+        return with(INDEX, Integer.toString(index));
     }
 
     PortUndoRecord withShared(SharedInterface device) {

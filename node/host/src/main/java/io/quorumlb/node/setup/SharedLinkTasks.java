@@ -1,5 +1,7 @@
 package io.quorumlb.node.setup;
 
+import io.quorumlb.ovs.ovsdb.DatabaseChange;
+import io.quorumlb.linux.NetworkInterfaces;
 import io.quorumlb.linux.GuardedInterfaces;
 import io.quorumlb.linux.IngressGuard;
 import io.quorumlb.linux.InterfaceAddresses;
@@ -41,13 +43,31 @@ final class SharedLinkTasks {
                         .formatted(link.hostEnd(), link.switchEnd(), link.interfaceName()),
                 () -> veth.drift().isEmpty(),
                 veth::repair));
-        tasks.add(new SwitchTasks(settings, configuration).port(link.switchEnd(), link.name()));
+        tasks.add(port());
         tasks.add(new SetupTask(
                 "tc filters connect %s with %s; the host keeps its addresses"
                         .formatted(link.interfaceName(), link.hostEnd()),
                 this::hasFilters,
                 this::addFilters));
         return tasks;
+    }
+
+    /** The userspace datapath keeps reading from a deleted interface, so a re-created veth pair needs a new port. */
+    SetupTask port() {
+        String name = link.switchEnd();
+        SetupTask attach = new SwitchTasks(settings, configuration).port(name, link.name());
+        return new SetupTask(
+                attach.description(),
+                () -> attach.done().holds() && record().hasIndex(NetworkInterfaces.index(name)),
+                () -> {
+                    int index = NetworkInterfaces.index(name);
+                    PortUndoRecord before = record();
+                    if (!before.hasIndex(index) && configuration.layout().port(name).isPresent()) {
+                        configuration.change(new DatabaseChange.RemovePort(name));
+                    }
+                    attach.action().run();
+                    configuration.saveUndoRecord(name, before.withCreated().withIndex(index));
+                });
     }
 
     /** A kernel without nftables has no guard, and a shared link needs none. */
