@@ -47,6 +47,19 @@ public final class Neighbours {
     }
 
     /**
+     * Returns true if the kernel has a permanent entry for the address on an interface.
+     *
+     * @throws LinuxException if there is no such interface or the neighbour table cannot be read
+     */
+    public static boolean isPermanent(String interfaceName, IpAddress address) throws LinuxException {
+        int index = NetworkInterfaces.index(interfaceName);
+        return NeighbourTable.read().stream()
+                .anyMatch(neighbour -> neighbour.interfaceIndex() == index
+                        && neighbour.address().equals(address)
+                        && neighbour.state() == NeighbourState.PERMANENT);
+    }
+
+    /**
      * Writes an entry to the kernel's neighbour table.
      *
      * @throws LinuxException if there is no such interface or the kernel rejects the request

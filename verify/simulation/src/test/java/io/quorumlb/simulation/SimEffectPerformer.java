@@ -101,7 +101,7 @@ final class SimEffectPerformer {
             case NodeEffect.ProbePeerPath look -> lookAtPath(look);
             case NodeEffect.ReadNetwork _ -> later(dice.millis(1, 5), new NodeEvent.NetworkRead(network()));
             case NodeEffect.ResolveNeighbours(var questions) -> ask(questions);
-            case NodeEffect.CorrectNeighbour _, NodeEffect.JoinGroups _ -> {
+            case NodeEffect.CorrectNeighbour _, NodeEffect.JoinGroups _, NodeEffect.RedirectAddresses _ -> {
                 // The model's kernel knows everybody at once, and its network speaks IPv4.
             }
             case NodeEffect.Announce(var vips) -> announce(!vips.isEmpty());

@@ -18,6 +18,7 @@ import io.quorumlb.node.core.leader.MembershipChanges;
 import io.quorumlb.node.core.leader.PoolUpgrades;
 import io.quorumlb.node.core.leader.ServiceGrants;
 import io.quorumlb.node.core.leader.SlotFunctionChoice;
+import io.quorumlb.node.core.network.AddressRedirects;
 import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.raft.CommittedStateCheck;
@@ -45,6 +46,7 @@ enum StepPhase {
             new Task("read barrier", RaftLogFollower::tick),
             new Task("state digest check", CommittedStateCheck::tick),
             new Task("network polling", NetworkPolling::tick),
+            new Task("address redirects", AddressRedirects::tick),
             new Task("neighbour resolution", NeighbourResolution::tick),
             new Task("probe scheduling", ProbeScheduler::tick)),
 

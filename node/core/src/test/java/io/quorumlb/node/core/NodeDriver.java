@@ -10,6 +10,7 @@ import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.network.state.SharedLinkView;
 import io.quorumlb.node.core.report.ReportBuilder;
 import io.quorumlb.node.core.report.state.CommittedDigest;
 import io.quorumlb.node.core.report.state.NodeReport;
@@ -35,6 +36,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs one real core against an in-memory switch, kernel and Raft log. The results of effects arrive with the next
@@ -204,6 +206,10 @@ public final class NodeDriver {
             case NodeEffect.CorrectNeighbour(var entry) ->
                 neighbours(entry.interfaceName(), macs -> macs.put(entry.address(), entry.mac()));
             case NodeEffect.JoinGroups(String name, var groups) -> join(name, groups);
+            case NodeEffect.RedirectAddresses(String name, var addresses) -> {
+                sharedLink(name, link -> new SharedLinkView(addresses, true, "", "", link.hostAddresses()));
+                deliver(new NodeEvent.NetworkRead(network));
+            }
             case NodeEffect.Announce _ -> deliver(new NodeEvent.AnnouncementRead(true, ""));
             case NodeEffect.KeepAnnounced _, NodeEffect.RestoreAnnounced _ ->
                 deliver(new NodeEvent.AnnouncementRead(true, ""));
@@ -247,7 +253,7 @@ public final class NodeDriver {
     private void join(String name, SortedSet<Ipv6Address> groups) {
         var interfaces = new TreeMap<>(network.interfaces());
         interfaces.computeIfPresent(name, (_, own) -> new InterfaceAddress(own.addresses(), own.mac(), groups));
-        network = new NetworkView(interfaces, network.neighbours());
+        network = new NetworkView(interfaces, network.neighbours()).withSharedLinks(network.sharedLinks());
     }
 
     /** Makes the kernel forget the groups of an interface, as it does when the switch makes the interface anew. */
@@ -300,6 +306,13 @@ public final class NodeDriver {
         var macs = new TreeMap<>(all.getOrDefault(interfaceName, new TreeMap<>()));
         change.accept(macs);
         all.put(interfaceName, macs);
-        network = new NetworkView(network.interfaces(), all);
+        network = new NetworkView(network.interfaces(), all).withSharedLinks(network.sharedLinks());
+    }
+
+    /** Changes the kernel's tc filters of a shared interface. */
+    void sharedLink(String interfaceName, UnaryOperator<SharedLinkView> change) {
+        var links = new TreeMap<>(network.sharedLinks());
+        links.computeIfPresent(interfaceName, (_, link) -> change.apply(link));
+        network = network.withSharedLinks(links);
     }
 }

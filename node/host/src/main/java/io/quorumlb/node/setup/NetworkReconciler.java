@@ -1,16 +1,16 @@
 package io.quorumlb.node.setup;
 
-import io.quorumlb.linux.NetworkInterfaces;
-import java.util.HashMap;
-import java.util.Map;
 import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.NetworkInterfaces;
 import io.quorumlb.ovs.flow.DatapathType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;

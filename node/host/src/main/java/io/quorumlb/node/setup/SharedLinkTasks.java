@@ -1,12 +1,12 @@
 package io.quorumlb.node.setup;
 
-import io.quorumlb.ovs.ovsdb.DatabaseChange;
-import io.quorumlb.linux.NetworkInterfaces;
 import io.quorumlb.linux.GuardedInterfaces;
 import io.quorumlb.linux.IngressGuard;
 import io.quorumlb.linux.InterfaceAddresses;
 import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.NetworkInterfaces;
 import io.quorumlb.linux.SharedInterface;
+import io.quorumlb.ovs.ovsdb.DatabaseChange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,7 +62,8 @@ final class SharedLinkTasks {
                 () -> {
                     int index = NetworkInterfaces.index(name);
                     PortUndoRecord before = record();
-                    if (!before.hasIndex(index) && configuration.layout().port(name).isPresent()) {
+                    if (!before.hasIndex(index)
+                            && configuration.layout().port(name).isPresent()) {
                         configuration.change(new DatabaseChange.RemovePort(name));
                     }
                     attach.action().run();

@@ -79,8 +79,7 @@ final class SharedLinkLab implements AutoCloseable {
     /** Makes the switch answer ARP and echo requests for the VIPs. Returns once the port takes the flows. */
     void serve(String mac) throws IOException {
         String back = "move:eth_src->eth_dst,set_field:%s->eth_src,".formatted(mac);
-        Path flows = Files.writeString(
-                directory.resolve("flows"), """
+        Path flows = Files.writeString(directory.resolve("flows"), """
                 arp,arp_op=1,arp_tpa=%2$s actions=%1$sset_field:2->arp_op,move:arp_sha->arp_tha,move:arp_spa->arp_tpa,set_field:%4$s->arp_sha,set_field:%2$s->arp_spa,IN_PORT
                 icmp,icmp_type=8,ip_dst=%2$s actions=%1$smove:ip_src->ip_dst,set_field:%2$s->ip_src,set_field:0->icmp_type,IN_PORT
                 icmp6,icmp_type=128,ipv6_dst=%3$s actions=%1$smove:ipv6_src->ipv6_dst,set_field:%3$s->ipv6_src,set_field:129->icmpv6_type,IN_PORT

@@ -98,7 +98,8 @@ class SharedLinkTest {
         assertReaches(lab.host, VIP);
         for (var client : List.of(lab.neighbour, lab.host)) {
             // These flows count solicitations and leave the answer to the product's flows.
-            String counted = lab.ofctl("dump-flows", "icmp6,icmp_type=135").replaceAll("(?s).*(n_packets=\\d+).*", "$1");
+            String counted =
+                    lab.ofctl("dump-flows", "icmp6,icmp_type=135").replaceAll("(?s).*(n_packets=\\d+).*", "$1");
             await("the switch receives a solicitation", () -> {
                 var _ = succeeds(client, "ip -6 neigh flush all; ping -c 1 -W 0.2 " + VIP6);
                 return !lab.ofctl("dump-flows", "icmp6,icmp_type=135").contains(counted + ",");
@@ -167,7 +168,8 @@ class SharedLinkTest {
         assertEquals(matches(foreign), matches(filters()));
         assertEquals(
                 "ff02::1:ff00:99/128",
-                shell(lab.host, "ip address show dev lan0 | grep -o 'ff02[^ ]*'").strip());
+                shell(lab.host, "ip address show dev lan0 | grep -o 'ff02[^ ]*'")
+                        .strip());
     }
 
     private static String matches(String filters) {
@@ -211,7 +213,9 @@ class SharedLinkTest {
         assertReaches(lab.neighbour, VIP);
 
         String newMac = "02:00:00:00:00:99";
-        shell(lab.host, "ip link set lan0 address %s mtu 4000; ip address add 169.254.3.4/16 dev qlbs-lan".formatted(newMac));
+        shell(
+                lab.host,
+                "ip link set lan0 address %s mtu 4000; ip address add 169.254.3.4/16 dev qlbs-lan".formatted(newMac));
         shell(lab.neighbour, "ip link set lan0 mtu 4000; ip neigh flush all");
         awaitRepaired();
         lab.serve(newMac);
@@ -271,7 +275,9 @@ class SharedLinkTest {
                 lab.neighbour,
                 "echo 1 > /proc/sys/net/ipv4/conf/lan0/arp_notify; ip address add %s/24 dev lan0; ip link set lan0 address %s"
                         .formatted(VIP, other));
-        await("the host follows the VIP", () -> lab.host.ip("neigh", "show", VIP).contains(other));
+        await(
+                "the host follows the VIP",
+                () -> lab.host.ip("neigh", "show", VIP).contains(other));
 
         shell(lab.neighbour, "ip address del %s/24 dev lan0".formatted(VIP));
         lab.ofctl("del-flows", "arp");
@@ -280,6 +286,8 @@ class SharedLinkTest {
                 "packet-out",
                 "in_port=controller packet=ffffffffffff%s08060001080006040001%sc0000232000000000000c0000232 actions=output:qlbs-lan"
                         .formatted(mac, mac));
-        await("the host follows it back", () -> lab.host.ip("neigh", "show", VIP).contains(MAC));
+        await(
+                "the host follows it back",
+                () -> lab.host.ip("neigh", "show", VIP).contains(MAC));
     }
 }

@@ -138,6 +138,7 @@ public final class Doctor implements AutoCloseable {
         String self = now.settings().self().value();
         List<DoctorFinding> found = new ArrayList<>(ofState(now, new MonotonicTime(nanoTime.getAsLong())));
         found.addAll(HostChecks.of(self, reader.read(clock.step(), wall.instant())));
+        found.addAll(HostChecks.ofSharedLinks(self, reader.largeReceiveOffloads()));
         return examination(self, sources.programVersion(), found, wall);
     }
 

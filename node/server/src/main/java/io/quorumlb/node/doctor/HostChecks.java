@@ -67,6 +67,18 @@ final class HostChecks {
         return Collections.unmodifiableList(checks.found);
     }
 
+    /**
+     * Returns the findings for the offloads of shared interfaces. GRO and checksum offloads stay on there.
+     *
+     * @param largeReceive by interface: true if LRO is on
+     */
+    static List<DoctorFinding> ofSharedLinks(String node, SortedMap<String, HostReading<Boolean>> largeReceive) {
+        var checks = new HostChecks(node);
+        largeReceive.forEach(
+                (name, on) -> checks.offload(FindingCode.SHARED_LINK_LRO, "LRO of shared interface " + name, on));
+        return Collections.unmodifiableList(checks.found);
+    }
+
     private void add(FindingCode code, String problem) {
         found.add(new DoctorFinding(node, code, problem));
     }

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 
 /** Reads the state of a node's host. Changes nothing. */
@@ -66,7 +67,19 @@ final class HostEnvironmentReader {
                 now);
     }
 
-    private static HostReading<SortedSet<String>> guards() {
+    /** Returns, for each shared interface, whether LRO is on. */
+    SortedMap<String, HostReading<Boolean>> largeReceiveOffloads() {
+        SortedMap<String, HostReading<Boolean>> found = new TreeMap<>();
+        sources.sharedLinks()
+                .forEach(link -> found.put(link.interfaceName(), attempt(() -> Offload.LRO.on(link.interfaceName()))));
+        return found;
+    }
+
+    private HostReading<SortedSet<String>> guards() {
+        if (sources.interfaces().isEmpty()) {
+            // Shared links need neither the guard nor nftables.
+            return new HostReading.Known<>(new TreeSet<>());
+        }
         try {
             return new HostReading.Known<>(GuardedInterfaces.read());
         } catch (LinuxException e) {

@@ -7,8 +7,10 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
+import io.quorumlb.node.core.network.state.NeighbourKey;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.setup.SharedLink;
 import io.quorumlb.ovs.neighbour.Neighbours;
 import io.quorumlb.ovs.packet.NeighbourEntry;
 import io.quorumlb.ovs.packet.NeighbourFrame;
@@ -24,11 +26,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -36,7 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and updates the kernel's state for the node's internal ports: addresses, neighbours and multicast groups.
+ * Reads and updates the kernel's state for the node's interfaces: addresses, neighbours, multicast groups and the tc
+ * filters of shared links.
  * Thread-safe.
  */
 final class KernelNetwork implements Supplier<Optional<NetworkView>> {
@@ -46,6 +52,10 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
     private static final Path IPV6_ADDRESSES = Path.of("/proc/net/if_inet6");
 
     private final SortedSet<String> interfaces;
+    private final SharedLinkFilters filters;
+    /** The permanent neighbour entries that this process wrote on shared interfaces. */
+    private final Set<NeighbourKey> permanent = ConcurrentHashMap.newKeySet();
+
     private final AtomicReference<String> lastReadError = new AtomicReference<>("");
     private final AtomicReference<String> lastWriteError = new AtomicReference<>("");
     private final AtomicReference<String> lastWatchError = new AtomicReference<>("");
@@ -55,9 +65,16 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
      * Creates a reader.
      *
      * @param interfaces the node's interface names; the interfaces need not exist yet
+     * @param shared the links among them that the host keeps
      */
-    KernelNetwork(Collection<String> interfaces) {
+    KernelNetwork(Collection<String> interfaces, List<SharedLink> shared) {
+        this.filters = new SharedLinkFilters(shared);
         this.interfaces = Collections.unmodifiableSortedSet(new TreeSet<>(interfaces));
+    }
+
+    /** Creates a reader for internal ports only. */
+    KernelNetwork(Collection<String> interfaces) {
+        this(interfaces, List.of());
     }
 
     /** Returns the kernel's current state; empty if it cannot be read. Each distinct error is logged once. */
@@ -92,7 +109,7 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
             address(link.get()).ifPresent(address -> found.put(name, address));
             neighbours.put(name, Neighbours.read(name));
         }
-        return new NetworkView(found, neighbours);
+        return new NetworkView(found, neighbours).withSharedLinks(filters.read());
     }
 
     /**
@@ -125,7 +142,9 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
      */
     void updateNeighbour(NeighbourEntry entry) {
         try {
-            Neighbours.write(entry);
+            if (mayWrite(entry)) {
+                Neighbours.write(entry);
+            }
             logIfChanged(
                     lastWriteError, "updating neighbour entries works again", "cannot update neighbour entries", "");
         } catch (LinuxException e) {
@@ -135,6 +154,24 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
                     "cannot update neighbour entries",
                     String.valueOf(e.getMessage()));
         }
+    }
+
+    /** On a shared interface, a permanent entry that the host's administrator made is never replaced by a learned one. */
+    private boolean mayWrite(NeighbourEntry entry) throws LinuxException {
+        if (!filters.has(entry.interfaceName())) {
+            return true;
+        }
+        var key = new NeighbourKey(entry.interfaceName(), entry.address());
+        if (entry.lifetime() == NeighbourEntry.Lifetime.PERMANENT) {
+            permanent.add(key);
+            return true;
+        }
+        return permanent.remove(key) || !Neighbours.isPermanent(entry.interfaceName(), entry.address());
+    }
+
+    /** Sets the tc filters of a shared link. The next view reports an error. */
+    void redirect(NodeEffect.RedirectAddresses desired) {
+        filters.redirect(desired);
     }
 
     private static Optional<InterfaceAddress> address(NetworkInterface link) throws SocketException {

@@ -216,7 +216,7 @@ public final class Node {
         });
         Supplier<Examination> examiner =
                 () -> MembershipFindings.extend(doctor.examine(), controller.state(), log.members(), controller.now());
-        var kernel = new KernelNetwork(interfaces);
+        var kernel = new KernelNetwork(interfaces, configuration.sharedLinks());
         var fenced = new FencedLog(log, controller::state);
         Controller.Endpoints endpoints =
                 controller.endpoints(fenced, links, access, tracer::trace, examiner, _ -> true);
@@ -353,6 +353,7 @@ public final class Node {
                 neighbours::sendRequests,
                 kernel::updateNeighbour,
                 kernel::join,
+                kernel::redirect,
                 configuration
                         .announce()
                         .<Announcer>map(bird -> new BirdAnnouncer(bird.birdSocket(), bird.vips(), bird.lease()))

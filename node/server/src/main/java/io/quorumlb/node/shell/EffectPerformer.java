@@ -91,6 +91,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
      * @param neighbourRequests sends ARP/ND requests and returns those that it could not send; blocks only briefly
      * @param corrections writes a kernel neighbour entry; blocks
      * @param groups sets the kernel's multicast groups; blocks
+     * @param redirects sets the tc filters of a shared link; blocks
      * @param announcer announces and withdraws routes; blocks
      * @param nodes connects to the nodes at these addresses and disconnects from others; must not block
      */
@@ -104,8 +105,37 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
             UnaryOperator<List<NeighbourRequest>> neighbourRequests,
             Consumer<NeighbourEntry> corrections,
             Consumer<NodeEffect.JoinGroups> groups,
+            Consumer<NodeEffect.RedirectAddresses> redirects,
             Announcer announcer,
-            Consumer<SortedMap<NodeId, IpAddress>> nodes) {}
+            Consumer<SortedMap<NodeId, IpAddress>> nodes) {
+        /** Creates the adapters of a node without tc filters. */
+        public Ports(
+                Function<ProbeTarget, ProbeAttempt<ProbeResult>> prober,
+                Function<NodeEffect.ProbePeerPath, ProbeAttempt<Boolean>> pathProber,
+                Consumer<NodeEffect.Gossip> gossip,
+                ReplicatedLog log,
+                Datapath datapath,
+                Supplier<Optional<NetworkView>> network,
+                UnaryOperator<List<NeighbourRequest>> neighbourRequests,
+                Consumer<NeighbourEntry> corrections,
+                Consumer<NodeEffect.JoinGroups> groups,
+                Announcer announcer,
+                Consumer<SortedMap<NodeId, IpAddress>> nodes) {
+            this(
+                    prober,
+                    pathProber,
+                    gossip,
+                    log,
+                    datapath,
+                    network,
+                    neighbourRequests,
+                    corrections,
+                    groups,
+                    _ -> {},
+                    announcer,
+                    nodes);
+        }
+    }
 
     /**
      * Creates a performer.
@@ -203,6 +233,11 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
             case NodeEffect.CorrectNeighbour correction -> updateNeighbour(correction);
             case NodeEffect.JoinGroups join ->
                 spawn(effect, () -> ports.groups().accept(join));
+            case NodeEffect.RedirectAddresses redirect ->
+                spawn(effect, () -> {
+                    ports.redirects().accept(redirect);
+                    readNetwork(effect);
+                });
             case NodeEffect.Announce(SortedSet<IpAddress> vips) ->
                 announce(effect, () -> ports.announcer().announce(vips));
             case NodeEffect.KeepAnnounced _ ->

@@ -13,7 +13,9 @@ final class RouteReportCodec {
     private RouteReportCodec() {}
 
     static io.quorumlb.proto.v1.RouteReport toWire(RouteReport report) {
-        var message = io.quorumlb.proto.v1.RouteReport.newBuilder().setLastResort(report.lastResort());
+        var message = io.quorumlb.proto.v1.RouteReport.newBuilder()
+                .setLastResort(report.lastResort())
+                .setWithoutBgp(report.withoutBgp());
         report.sessions()
                 .forEach(session -> message.addSessions(io.quorumlb.proto.v1.BgpSession.newBuilder()
                         .setName(session.name())
@@ -34,7 +36,8 @@ final class RouteReportCodec {
                         .map(session -> new BgpSession(session.getName(), session.getEstablished(), session.getState()))
                         .toList(),
                 message.getGapsList().stream().map(RouteReportCodec::fromWire).toList(),
-                message.getLastResort());
+                message.getLastResort(),
+                message.getWithoutBgp());
     }
 
     private static RouteGap fromWire(io.quorumlb.proto.v1.RouteGap message) {

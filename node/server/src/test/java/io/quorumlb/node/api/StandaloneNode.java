@@ -267,7 +267,8 @@ final class StandaloneNode implements AutoCloseable {
                     NodeEffect.ProbePeerPath _,
                     NodeEffect.ResolveNeighbours _,
                     NodeEffect.CorrectNeighbour _,
-                    NodeEffect.JoinGroups _ -> {
+                    NodeEffect.JoinGroups _,
+                    NodeEffect.RedirectAddresses _ -> {
                 // Nobody listens.
             }
         }

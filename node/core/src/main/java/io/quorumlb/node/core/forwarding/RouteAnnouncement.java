@@ -1,6 +1,9 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Maintenance;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -8,7 +11,10 @@ import io.quorumlb.node.core.forwarding.state.RouteExports;
 import io.quorumlb.node.core.forwarding.state.RouteState;
 import io.quorumlb.node.core.forwarding.state.RouteState.Desired;
 import io.quorumlb.node.core.memo.DecisionInputs;
+import io.quorumlb.node.core.network.AddressRedirects;
 import io.quorumlb.node.core.network.AttachmentCheck;
+import io.quorumlb.node.core.network.SharedLinkCheck;
+import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.report.state.BgpSession;
 import io.quorumlb.node.core.report.state.RouteReport;
@@ -23,12 +29,14 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
  * Decides whether this node announces its VIP routes. It announces once its flows are verified and withdraws when it
- * cannot forward as committed.
+ * cannot forward as committed. Owned VIPs are never exported; the same conditions decide whether the node can forward
+ * them, with or without BIRD.
  *
  * <p>After a start the node makes no request until the first verification. The routes of the previous controller
  * process stay, and the watchdog demotes them if the verification never comes.
@@ -61,8 +69,11 @@ public final class RouteAnnouncement {
     private static void observe(StepContext step) {
         RouteState before = step.announcement;
         Optional<RouteExports> exports = step.network.view().flatMap(NetworkView::routes);
-        RouteReport report =
-                RouteGaps.report(step.log.cluster(), exports.orElseGet(() -> RouteExports.all(before.vips())));
+        RouteReport report = RouteGaps.report(
+                step.settings,
+                step.log.cluster(),
+                exports.orElseGet(() -> RouteExports.all(before.vips())),
+                before.owned());
         step.announcement = before.with().exports(exports).report(report).build();
         step.dirty |= !report.equals(before.report());
         logSessions(step, before.report().sessions(), report.sessions());
@@ -70,8 +81,8 @@ public final class RouteAnnouncement {
     }
 
     private static void logChange(StepContext step, RouteState before) {
-        boolean announced = step.announcement.announced();
-        if (before.announced() != announced) {
+        boolean announced = step.announcement.exportsRoutes();
+        if (before.exportsRoutes() != announced) {
             step.logEvent(
                     Severity.INFO,
                     "routes-changed",
@@ -100,6 +111,9 @@ public final class RouteAnnouncement {
 
     public static void tick(StepContext step) {
         decide(step);
+        if (!step.settings.bgp()) {
+            return;
+        }
         // The watchdog acts if the route lease is not renewed. A node that has just resumed from a pause, or is
         // changing its switch, does not renew it until its tables are verified again.
         boolean verified = step.log.caughtUp() && step.datapath.verified().isPresent();
@@ -181,15 +195,25 @@ public final class RouteAnnouncement {
     private static void decide(StepContext step, boolean withdrawDue) {
         Optional<String> withdrawReason = withdrawReason(step, withdrawDue);
         if (withdrawReason.isPresent()) {
+            setOwned(step, stillAnswered(step));
             setDesired(step, Desired.WITHDRAW, new TreeSet<>(), withdrawReason.get());
             return;
+        }
+        if (step.datapath.snapshot().isEmpty()) {
+            setOwned(step, new TreeSet<>());
         }
         step.datapath.verified().ifPresent(verified -> {
             SortedSet<IpAddress> disabled = step.log.cluster().model().disabledVips();
             SortedSet<IpAddress> vips = verifiedVips(verified);
             vips.addAll(step.datapath.quarantine().vips());
             vips.removeAll(disabled);
-            Optional<String> withheld = withhold(step, verified, vips);
+            Optional<String> unreachable = withholdUnreachable(step, vips);
+            SortedMap<IpAddress, Segment> ownedVips = step.log.cluster().model().ownedVips();
+            SortedSet<IpAddress> owned = new TreeSet<>(vips);
+            owned.retainAll(ownedVips.keySet());
+            vips.removeAll(owned);
+            setOwned(step, owned);
+            Optional<String> withheld = withhold(step, verified, vips).or(() -> unreachable);
             if (!vips.isEmpty()) {
                 setDesired(step, Desired.ANNOUNCE, vips, "");
             } else if (withheld.isPresent()) {
@@ -200,6 +224,9 @@ public final class RouteAnnouncement {
                 setDesired(step, Desired.WITHDRAW, vips, "no listener has an eligible member");
             } else if (verified.listeners().isEmpty()) {
                 setDesired(step, Desired.WITHDRAW, vips, "no listener is configured");
+            } else if (!owned.isEmpty()
+                    && verified.listeners().stream().allMatch(listener -> ownedVips.containsKey(listener.vip()))) {
+                setDesired(step, Desired.WITHDRAW, vips, "no VIP needs a route");
             } else if (step.announcement.desired() != Desired.UNDECIDED) {
                 // After a start, the previous process's routes stay while a pool is still waiting, for example for a
                 // MAC address.
@@ -229,6 +256,74 @@ public final class RouteAnnouncement {
                         .isPresent();
     }
 
+    /** A node in maintenance takes traffic until its VIPs have moved to other nodes. */
+    private static SortedSet<IpAddress> stillAnswered(StepContext step) {
+        SortedSet<IpAddress> vips = new TreeSet<>();
+        if (inMaintenance(step) && forwardingFault(step).isEmpty()) {
+            step.announcement.owned().stream()
+                    .filter(vip -> step.datapath
+                            .verified()
+                            .map(verified ->
+                                    verified.segments().values().stream().anyMatch(port -> port.answers(vip)))
+                            .orElse(true))
+                    .forEach(vips::add);
+        }
+        return vips;
+    }
+
+    private static void setOwned(StepContext step, SortedSet<IpAddress> owned) {
+        if (!owned.equals(step.announcement.owned())) {
+            step.announcement = step.announcement.withOwned(owned);
+            step.dirty = true;
+        }
+    }
+
+    /** Removes the VIPs whose packets cannot reach this node's switch, and returns the first reason. */
+    private static Optional<String> withholdUnreachable(StepContext step, SortedSet<IpAddress> vips) {
+        Optional<String> first = Optional.empty();
+        for (IpAddress vip : List.copyOf(vips)) {
+            Optional<String> reason = unreachableReason(step, vip);
+            if (reason.isPresent()) {
+                vips.remove(vip);
+                first = first.or(() -> reason);
+            }
+        }
+        return first;
+    }
+
+    private static Optional<String> unreachableReason(StepContext step, IpAddress vip) {
+        Model model = step.log.cluster().model();
+        if (!step.settings.bgp() && !model.ownedVips().containsKey(vip)) {
+            return Optional.of(withoutBgp(vip));
+        }
+        Optional<Attachment> attachment = AddressRedirects.attachmentOf(step.settings, model, vip);
+        if (attachment.isEmpty()) {
+            return Optional.of("the segment of VIP %s is missing from this node's configuration".formatted(vip));
+        }
+        return AddressRedirects.reachesSwitch(step.network.view(), attachment.get(), vip)
+                ? Optional.empty()
+                : Optional.of("no tc filter on %s redirects VIP %s"
+                        .formatted(attachment.get().interfaceName(), vip));
+    }
+
+    private static String withoutBgp(IpAddress vip) {
+        return "VIP %s is outside every segment and needs BGP, but node.yaml has no 'announce' section".formatted(vip);
+    }
+
+    /** Returns a message if this node runs without BIRD and a VIP needs a route. */
+    public static Optional<String> unannounceable(NodeState state) {
+        if (state.settings().bgp()) {
+            return Optional.empty();
+        }
+        Model model = state.cluster().model();
+        return model.listeners().values().stream()
+                .map(Listener::vip)
+                .filter(vip -> !model.ownedVips().containsKey(vip)
+                        && !model.disabledVips().contains(vip))
+                .findFirst()
+                .map(RouteAnnouncement::withoutBgp);
+    }
+
     /** Removes the VIPs of each address family that this node cannot forward, and returns the first reason. */
     private static Optional<String> withhold(StepContext step, SwitchIntent verified, SortedSet<IpAddress> vips) {
         Optional<String> first = Optional.empty();
@@ -249,6 +344,8 @@ public final class RouteAnnouncement {
         return state.datapath().verified().stream()
                 .flatMap(verified -> verifiedVips(verified).stream()
                         .filter(vip -> !state.cluster().model().disabledVips().contains(vip))
+                        .filter(vip -> state.settings().bgp()
+                                && !state.cluster().model().ownedVips().containsKey(vip))
                         .map(IpAddress::family)
                         .distinct()
                         .flatMap(family -> withdrawReason(state, verified, family).stream()))
@@ -285,13 +382,21 @@ public final class RouteAnnouncement {
         if (maintenance.isPresent() && step.log.caughtUp() && withdrawDue) {
             return maintenance.map(Maintenance::describe);
         }
+        return forwardingFault(step);
+    }
+
+    private static Optional<String> forwardingFault(StepContext step) {
         if (step.datapath.snapshot().isEmpty() && step.announcement.desired() != Desired.UNDECIDED) {
             return Optional.of(step.datapath.dump().failure());
         }
         List<String> missing = AttachmentCheck.missing(
                 step.settings, step.log.cluster().model(), step.network.view(), step.datapath.snapshot());
         boolean started = step.datapath.verified().isPresent() || step.announcement.desired() != Desired.UNDECIDED;
-        return !missing.isEmpty() && started ? Optional.of(missing.getFirst()) : Optional.empty();
+        return missing.stream()
+                .findFirst()
+                .or(() ->
+                        SharedLinkCheck.outage(step.settings, step.log.cluster().model(), step.network.view()))
+                .filter(_ -> started);
     }
 
     private static void setDesired(StepContext step, Desired desired, SortedSet<IpAddress> vips, String reason) {

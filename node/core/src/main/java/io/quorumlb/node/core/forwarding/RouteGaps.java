@@ -8,6 +8,7 @@ import io.quorumlb.node.core.forwarding.state.RouteState;
 import io.quorumlb.node.core.report.state.BgpSession;
 import io.quorumlb.node.core.report.state.RouteGap;
 import io.quorumlb.node.core.report.state.RouteReport;
+import io.quorumlb.node.core.state.NodeSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -16,19 +17,20 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** Compares the VIPs that the committed configuration needs announced with those that BIRD exports. */
+/** Compares the VIPs that the committed configuration needs announced with those that BIRD exports, and the owned VIPs with those that the node can forward. */
 final class RouteGaps {
     private static final int NAMED_MAX = 3;
 
     private RouteGaps() {}
 
-    static RouteReport report(ClusterState cluster, RouteExports exports) {
+    static RouteReport report(
+            NodeSettings settings, ClusterState cluster, RouteExports exports, SortedSet<IpAddress> owned) {
         SortedSet<IpAddress> required = RouteState.requiredVips(cluster);
         List<RouteGap> gaps = new ArrayList<>();
         for (IpFamily family : IpFamily.values()) {
             SortedSet<IpAddress> all = filter(required, vip -> vip.family() == family);
             SortedSet<IpAddress> missing =
-                    filter(all, vip -> !exports.exported().contains(vip));
+                    filter(all, vip -> !exports.exported().contains(vip) && !owned.contains(vip));
             SortedSet<IpAddress> unexported = filter(missing, exports.offered()::contains);
             SortedSet<IpAddress> withheld = filter(missing, vip -> !unexported.contains(vip));
             if (!unexported.isEmpty()) {
@@ -39,11 +41,16 @@ final class RouteGaps {
                         vips -> "no Established BGP session exports %s (%s)".formatted(vips, cause(exports))));
             }
             // A node that announces nothing at all reports one reason for that.
-            if (!withheld.isEmpty() && exports.announced()) {
-                gaps.add(gap(all, withheld, false, vips -> "the node is not ready to announce " + vips));
+            if (!withheld.isEmpty() && (exports.announced() || !owned.isEmpty())) {
+                String reason = cluster.model().ownedVips().keySet().containsAll(withheld)
+                        ? "the node is not ready to forward "
+                        : settings.bgp()
+                                ? "the node is not ready to announce "
+                                : "the node runs without BGP and cannot announce ";
+                gaps.add(gap(all, withheld, false, vips -> reason + vips));
             }
         }
-        return new RouteReport(exports.sessions(), gaps, exports.lastResort());
+        return new RouteReport(exports.sessions(), gaps, exports.lastResort(), !settings.bgp());
     }
 
     private static RouteGap gap(

@@ -66,6 +66,13 @@ public final class AddressClaims {
      * changed.
      */
     static void applyStaticMacs(StepContext step, SortedMap<NeighbourKey, Neighbour> desired) {
+        // A deleted member must not leave a permanent entry on an interface that the host uses too.
+        step.neighbours
+                .byKey()
+                .forEach((key, known) -> known.configured()
+                        .filter(_ -> !desired.containsKey(key) && isShared(step, key))
+                        .ifPresent(mac -> step.emit(new NodeEffect.CorrectNeighbour(
+                                new NeighbourEntry(key.interfaceName(), key.address(), mac, Lifetime.DYNAMIC)))));
         desired.replaceAll((key, known) -> {
             Optional<MacAddress> before =
                     Optional.ofNullable(step.neighbours.byKey().get(key)).flatMap(Neighbour::configured);
@@ -120,6 +127,12 @@ public final class AddressClaims {
             updateKernel(step, key, after);
         }
         return after;
+    }
+
+    private static boolean isShared(StepContext step, NeighbourKey key) {
+        return step.settings.attachments().stream()
+                .anyMatch(attachment ->
+                        attachment.shared() && attachment.interfaceName().equals(key.interfaceName()));
     }
 
     private static void updateKernel(StepContext step, NeighbourKey key, Neighbour known) {

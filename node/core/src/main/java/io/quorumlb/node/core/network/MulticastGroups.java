@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Keeps the kernel in the solicited-node multicast group of each IPv6 address for which the switch responds: gateways
- * on their segments and VIPs on the uplink. A network switch with MLD snooping delivers solicitations only to group
- * members.
+ * and owned VIPs on their segments, and other VIPs on the uplink. A network switch with MLD snooping delivers solicitations only to group
+ * members. On a shared link the groups follow the tc filters instead.
  */
 public final class MulticastGroups {
     private MulticastGroups() {}
@@ -29,14 +29,25 @@ public final class MulticastGroups {
     }
 
     private static void join(StepContext step, SwitchIntent verified) {
-        join(step, step.settings.uplink(), verified.listeners().stream().map(ServedListener::vip));
+        join(
+                step,
+                step.settings.uplink(),
+                verified.listeners().stream()
+                        .map(ServedListener::vip)
+                        .filter(vip -> !step.log.cluster().model().ownedVips().containsKey(vip)));
         verified.segments()
                 .forEach((segment, port) -> Optional.ofNullable(
                                 step.settings.segments().get(segment))
-                        .ifPresent(attachment -> join(step, attachment, port.gateways().stream())));
+                        .ifPresent(attachment -> join(
+                                step,
+                                attachment,
+                                Stream.concat(port.gateways().stream(), port.vips().keySet().stream()))));
     }
 
     private static void join(StepContext step, Attachment attachment, Stream<IpAddress> addresses) {
+        if (attachment.shared()) {
+            return;
+        }
         String name = attachment.interfaceName();
         Optional<SortedSet<Ipv6Address>> joined = step.network
                 .view()

@@ -24,6 +24,7 @@ public final class NetworkPolling {
     public static void onNetworkRead(StepContext step, NetworkView view) {
         // An unchanged view keeps its identity, which makes later comparisons cheap.
         if (step.network.view().filter(view::equals).isEmpty()) {
+            SharedLinkCheck.logChanges(step, step.network.view(), view);
             step.network = step.network.with(view);
         }
         AddressClaims.onKernelTable(step, view);

@@ -7,6 +7,7 @@ import io.quorumlb.node.core.install.state.FlowDumpState;
 import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.network.AttachmentCheck;
 import io.quorumlb.node.core.network.NetworkPolling;
+import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.raft.state.LogHealth;
 import io.quorumlb.node.core.report.state.DoctorFinding;
 import io.quorumlb.node.core.report.state.FindingCode;
@@ -118,6 +119,11 @@ public final class NodeProblems {
                                 .formatted(segment.name()));
             }
         }
+        for (SharedLinkCheck.Status link : SharedLinkCheck.of(state)) {
+            addIfSet(FindingCode.SHARED_LINK_BROKEN, "", link.problem());
+            link.conflicts()
+                    .forEach(address -> add(FindingCode.ADDRESS_ON_HOST, SharedLinkCheck.describeConflict(address)));
+        }
         NetworkPolling.sendFailure(state).ifPresent(message -> add(FindingCode.CANNOT_ASK, message));
         messages.addAll(state.certificates().problems());
     }
@@ -126,6 +132,7 @@ public final class NodeProblems {
         addIfSet(
                 FindingCode.ANNOUNCER, "route announcer: ", state.announcement().problem());
         messages.addAll(RouteAnnouncement.problems(state));
+        RouteAnnouncement.unannounceable(state).ifPresent(message -> add(FindingCode.VIP_NEEDS_BGP, message));
         state.announcement().report().exportProblems().forEach(message -> add(FindingCode.VIP_NOT_EXPORTED, message));
         state.gateways()
                 .vips()

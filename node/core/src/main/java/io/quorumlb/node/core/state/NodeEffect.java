@@ -123,6 +123,16 @@ public sealed interface NodeEffect {
         }
     }
 
+    /**
+     * Makes the tc filters of a shared interface redirect exactly these addresses to the switch, and repairs them.
+     * Results in {@link NodeEvent.NetworkRead}.
+     */
+    record RedirectAddresses(String interfaceName, SortedSet<IpAddress> addresses) implements NodeEffect {
+        public RedirectAddresses {
+            addresses = Collections.unmodifiableSortedSet(new TreeSet<>(addresses));
+        }
+    }
+
     /** Announces exactly these VIPs and renews the route lease. Results in {@link NodeEvent.AnnouncementRead}. */
     record Announce(SortedSet<IpAddress> vips) implements NodeEffect {
         public Announce {

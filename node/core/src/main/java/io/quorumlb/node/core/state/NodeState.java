@@ -128,7 +128,8 @@ public record NodeState(
     }
 
     /**
-     * Returns true if the node may receive traffic: it announces its VIPs and is not withdrawing them, or has nothing
+     * Returns true if the node may receive traffic: it announces its VIPs and is not withdrawing them, can forward an
+     * owned VIP, or has nothing
      * to announce.
      */
     public boolean ready() {
@@ -141,8 +142,10 @@ public record NodeState(
         boolean withdrawn = datapath.verified().isPresent()
                 && cluster().inService(settings.self())
                 && RouteState.allWithdrawn(cluster());
-        boolean announced = announcement.desired() == RouteState.Desired.ANNOUNCE && announcement.announced();
-        return nothingToAnnounce || withdrawn || announced;
+        boolean announced = announcement.desired() == RouteState.Desired.ANNOUNCE && announcement.exportsRoutes();
+        boolean forwardsOwned = !announcement.owned().isEmpty()
+                && cluster().nodes().maintenance(settings.self()).isEmpty();
+        return nothingToAnnounce || withdrawn || announced || forwardsOwned;
     }
 
     /** Returns the reason why the node is not {@link #ready()}; empty if it is. */

@@ -18,6 +18,7 @@ import java.util.TreeSet;
  *
  * @param desired the desired state
  * @param vips the VIPs to announce
+ * @param owned the owned VIPs that the node can forward, whoever owns them; they need no route
  * @param reason the reason for withdrawing; empty while announcing
  * @param accepted true if the announcer last reported that BIRD has the routes
  * @param exports BIRD's exports at the last poll; empty without BIRD
@@ -31,6 +32,7 @@ import java.util.TreeSet;
 public record RouteState(
         Desired desired,
         SortedSet<IpAddress> vips,
+        SortedSet<IpAddress> owned,
         String reason,
         boolean accepted,
         Optional<RouteExports> exports,
@@ -42,6 +44,7 @@ public record RouteState(
         implements RouteStateBuilder.With {
     public RouteState {
         vips = Collections.unmodifiableSortedSet(new TreeSet<>(vips));
+        owned = Collections.unmodifiableSortedSet(new TreeSet<>(owned));
     }
 
     /** The desired state of the routes. */
@@ -56,6 +59,7 @@ public record RouteState(
         return new RouteState(
                 Desired.UNDECIDED,
                 new TreeSet<>(),
+                new TreeSet<>(),
                 "starting: flows are not verified yet",
                 false,
                 Optional.empty(),
@@ -66,8 +70,13 @@ public record RouteState(
                 DecisionInputs.NOTHING);
     }
 
-    /** Returns true if at least one VIP is exported over an Established session. */
+    /** Returns true if the node takes traffic: it exports a route, or can forward an owned VIP. */
     public boolean announced() {
+        return exportsRoutes() || !owned.isEmpty();
+    }
+
+    /** Returns true if at least one VIP is exported over an Established session. */
+    public boolean exportsRoutes() {
         // A failed call leaves the earlier routes in place. A successful withdrawal is newer than the polled exports.
         return exports.map(seen -> seen.announced() && (accepted || !problem.isEmpty()))
                 .orElse(accepted);
@@ -108,7 +117,7 @@ public record RouteState(
     }
 
     /**
-     * Returns the VIPs that a node in service should announce: those with a listener that has a table and does not
+     * Returns the VIPs that a node in service should announce or, if they are owned, be able to forward: those with a listener that has a table and does not
      * withdraw.
      */
     public static SortedSet<IpAddress> requiredVips(ClusterState cluster) {

@@ -9,8 +9,13 @@ import java.util.Optional;
  * @param view the last poll's result; empty before the first
  * @param nextRead the time of the next poll
  * @param sendFailure the recent local error that kept probes from being sent; empty if there is none
+ * @param redirects the pending changes of the shared links' tc filters
  */
-public record NetworkState(Optional<NetworkView> view, MonotonicTime nextRead, Optional<SendFailure> sendFailure) {
+public record NetworkState(
+        Optional<NetworkView> view,
+        MonotonicTime nextRead,
+        Optional<SendFailure> sendFailure,
+        RedirectState redirects) {
     /**
      * A local error that kept a probe from being sent.
      *
@@ -20,18 +25,22 @@ public record NetworkState(Optional<NetworkView> view, MonotonicTime nextRead, O
     public record SendFailure(String error, MonotonicTime last) {}
 
     public static NetworkState initial(MonotonicTime now) {
-        return new NetworkState(Optional.empty(), now, Optional.empty());
+        return new NetworkState(Optional.empty(), now, Optional.empty(), RedirectState.initial(now));
     }
 
     public NetworkState with(NetworkView other) {
-        return new NetworkState(Optional.of(other), nextRead, sendFailure);
+        return new NetworkState(Optional.of(other), nextRead, sendFailure, redirects);
     }
 
     public NetworkState withNextRead(MonotonicTime next) {
-        return new NetworkState(view, next, sendFailure);
+        return new NetworkState(view, next, sendFailure, redirects);
     }
 
     public NetworkState with(Optional<SendFailure> other) {
-        return new NetworkState(view, nextRead, other);
+        return new NetworkState(view, nextRead, other, redirects);
+    }
+
+    public NetworkState with(RedirectState other) {
+        return new NetworkState(view, nextRead, sendFailure, other);
     }
 }

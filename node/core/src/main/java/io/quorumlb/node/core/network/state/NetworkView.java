@@ -14,16 +14,27 @@ import java.util.TreeMap;
  * @param interfaces by name; an interface that is absent or has no routable address is omitted
  * @param neighbours the usable neighbours by interface name
  * @param routes BIRD's exports; empty on a node without BIRD, as in the development cluster
+ * @param sharedLinks the tc filters of the shared links, by interface name
  */
 public record NetworkView(
         SortedMap<String, InterfaceAddress> interfaces,
         SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours,
-        Optional<RouteExports> routes) {
+        Optional<RouteExports> routes,
+        SortedMap<String, SharedLinkView> sharedLinks) {
     public NetworkView {
+        sharedLinks = Collections.unmodifiableSortedMap(new TreeMap<>(sharedLinks));
         interfaces = Collections.unmodifiableSortedMap(new TreeMap<>(interfaces));
         SortedMap<String, SortedMap<IpAddress, MacAddress>> copy = new TreeMap<>();
         neighbours.forEach((name, macs) -> copy.put(name, Collections.unmodifiableSortedMap(new TreeMap<>(macs))));
         neighbours = Collections.unmodifiableSortedMap(copy);
+    }
+
+    /** Creates a view without shared links. */
+    public NetworkView(
+            SortedMap<String, InterfaceAddress> interfaces,
+            SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours,
+            Optional<RouteExports> routes) {
+        this(interfaces, neighbours, routes, new TreeMap<>());
     }
 
     /** Creates a view of the kernel alone. */
@@ -35,6 +46,11 @@ public record NetworkView(
 
     /** Returns this view with BIRD's exports. */
     public NetworkView withRoutes(RouteExports exports) {
-        return new NetworkView(interfaces, neighbours, Optional.of(exports));
+        return new NetworkView(interfaces, neighbours, Optional.of(exports), sharedLinks);
+    }
+
+    /** Returns this view with the state of the shared links. */
+    public NetworkView withSharedLinks(SortedMap<String, SharedLinkView> links) {
+        return new NetworkView(interfaces, neighbours, routes, links);
     }
 }

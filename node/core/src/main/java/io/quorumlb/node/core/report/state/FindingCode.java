@@ -144,10 +144,29 @@ public enum FindingCode {
             "Run 'lbnode setup' on the node to load the nftables rules. Until then the kernel responds to"
                     + " clients as well as the switch. If node.yaml has a 'links' section, the controller normally"
                     + " loads them itself; its log shows why it could not."),
+    SHARED_LINK_BROKEN(
+            "shared-link-broken",
+            Severity.ERROR,
+            "The veth pair or the tc filters of a [shared link](../configuration/network.md#shared-links) are"
+                    + " missing or cannot be changed. The host's own traffic is not affected.",
+            "Run 'lbnode setup' on the node, which names the cause. The controller repairs the link itself if"
+                    + " setup has run before and it has CAP_NET_ADMIN."),
+    ADDRESS_ON_HOST(
+            "address-on-host",
+            Severity.ERROR,
+            "A host with a shared link has a VIP, gateway or source address on one of its interfaces. The"
+                    + " address is not redirected to the switch, because that would cut the host off.",
+            "Find the address with 'ip address' and remove it from the host, for example by stopping"
+                    + " keepalived, or give the VIP or gateway an unused address."),
+    VIP_NEEDS_BGP(
+            "vip-needs-bgp",
+            Severity.ERROR,
+            "A VIP lies outside every segment's prefix, so it needs BGP, but the node runs without BIRD.",
+            "Use a VIP inside a segment's prefix, or install BIRD and add the 'announce' section to node.yaml."),
     IP_FORWARD_ON(
             "ip-forward-on",
             Severity.ERROR,
-            "IP forwarding is enabled in the kernel.",
+            "IP forwarding is enabled in the kernel of a node with a dedicated link.",
             "Run 'sysctl -w NAME=0'. Otherwise the kernel may route packets that only the switch should" + " forward."),
     BIRD_DOWN(
             "bird-down",
@@ -237,6 +256,12 @@ public enum FindingCode {
             "A listener is served, but a member or a node is missing. `lbctl status` shows it as" + " degraded.",
             "Clients are still served. Fix the named member or node; 'lbctl member explain POOL/MEMBER'"
                     + " shows each node's health check results."),
+    SHARED_LINK_LRO(
+            "shared-link-lro",
+            Severity.WARNING,
+            "LRO is enabled on a shared interface. Unlike GRO, it produces frames that the kernel may be unable"
+                    + " to segment again for the switch.",
+            "Run 'ethtool -K INTERFACE lro off'. Otherwise uploads through a VIP can stall."),
     BGP_SESSION_DOWN(
             "bgp-session-down",
             Severity.WARNING,

@@ -10,14 +10,20 @@ import java.util.Optional;
  * @param sessions in the order of BIRD's configuration
  * @param gaps VIPs that the node should announce and does not
  * @param lastResort true while the watchdog has the routes exported with a prepended AS path
+ * @param withoutBgp true if the node runs without BIRD
  */
-public record RouteReport(List<BgpSession> sessions, List<RouteGap> gaps, boolean lastResort) {
+public record RouteReport(List<BgpSession> sessions, List<RouteGap> gaps, boolean lastResort, boolean withoutBgp) {
     /** Nothing is known to be missing. Nodes of releases that did not observe their sessions report this. */
     public static final RouteReport NONE = new RouteReport(List.of(), List.of(), false);
 
     public RouteReport {
         sessions = List.copyOf(sessions);
         gaps = List.copyOf(gaps);
+    }
+
+    /** Creates the report of a node that runs BIRD. */
+    public RouteReport(List<BgpSession> sessions, List<RouteGap> gaps, boolean lastResort) {
+        this(sessions, gaps, lastResort, false);
     }
 
     /** Returns the gap that contains the VIP; empty if there is none. */

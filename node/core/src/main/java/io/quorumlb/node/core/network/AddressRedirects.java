@@ -1,0 +1,114 @@
+package io.quorumlb.node.core.network;
+
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.memo.DecisionInputs;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.network.state.RedirectState;
+import io.quorumlb.node.core.network.state.SharedLinkView;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.core.state.StepContext;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Decides which addresses the tc filters of each shared link redirect to the switch, and requests them until the
+ * read-back matches. The set does not depend on ownership, so a failover changes no filter. An address of the host is
+ * never redirected.
+ */
+public final class AddressRedirects {
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    private AddressRedirects() {}
+
+    public static void tick(StepContext step) {
+        if (step.network.view().filter(view -> !view.sharedLinks().isEmpty()).isEmpty()) {
+            return;
+        }
+        RedirectState before = step.network.redirects();
+        var inputs =
+                DecisionInputs.of(step.settings, step.log.cluster().model(), step.log.caughtUp(), step.network.view());
+        boolean retry = !before.pending().isEmpty() && step.now.reached(before.nextRequest());
+        if (!retry && inputs.isSameAs(before.inputs())) {
+            return;
+        }
+        SortedMap<String, SortedSet<IpAddress>> pending = pending(step);
+        boolean request = retry || !pending.equals(before.pending());
+        if (request) {
+            pending.forEach((name, addresses) -> step.emit(new NodeEffect.RedirectAddresses(name, addresses)));
+        }
+        step.network = step.network.with(
+                new RedirectState(inputs, pending, request ? step.now.plus(RETRY) : before.nextRequest()));
+    }
+
+    private static SortedMap<String, SortedSet<IpAddress>> pending(StepContext step) {
+        SortedMap<String, SortedSet<IpAddress>> pending = new TreeMap<>();
+        for (Attachment attachment : step.settings.attachments()) {
+            link(step.network.view(), attachment).ifPresent(link -> {
+                SortedSet<IpAddress> desired =
+                        required(step.settings, step.log.cluster().model(), attachment);
+                if (!step.log.caughtUp()) {
+                    // The filters of the previous controller process may be newer than this node's log.
+                    desired.addAll(link.redirected());
+                }
+                desired.removeAll(link.hostAddresses());
+                if (!link.exact() || !link.error().isEmpty() || !desired.equals(link.redirected())) {
+                    pending.put(attachment.interfaceName(), desired);
+                }
+            });
+        }
+        return pending;
+    }
+
+    /**
+     * Returns the addresses that the switch must receive on a link: in a segment its VIPs and the gateway and source
+     * addresses of all nodes, and on the uplink the VIPs that BGP announces.
+     */
+    static SortedSet<IpAddress> required(NodeSettings settings, Model model, Attachment attachment) {
+        SortedSet<IpAddress> addresses = new TreeSet<>();
+        for (Segment segment : model.segments().values()) {
+            if (attachment.equals(settings.segments().get(segment.name()))) {
+                addresses.addAll(segment.allSources());
+            }
+        }
+        SortedSet<IpAddress> vips = new TreeSet<>(model.ownedVips().keySet());
+        if (settings.bgp()) {
+            model.listeners().values().forEach(listener -> vips.add(listener.vip()));
+        }
+        vips.stream()
+                .filter(vip -> attachmentOf(settings, model, vip).equals(Optional.of(attachment)))
+                .forEach(addresses::add);
+        return addresses;
+    }
+
+    /** Returns the attachment on which packets for an address arrive; empty if this node lacks that segment. */
+    public static Optional<Attachment> attachmentOf(NodeSettings settings, Model model, IpAddress address) {
+        Optional<Segment> segment = model.segmentOf(address);
+        return segment.isEmpty()
+                ? Optional.of(settings.uplink())
+                : Optional.ofNullable(settings.segments().get(segment.get().name()));
+    }
+
+    /**
+     * Returns true if packets for the address reach the switch on the attachment: its filters are verified, or the link
+     * has none. A simulated host that does not model filters counts as having none.
+     */
+    public static boolean reachesSwitch(Optional<NetworkView> view, Attachment attachment, IpAddress address) {
+        return !attachment.shared()
+                || (view.isPresent()
+                        && link(view, attachment)
+                                .map(link -> link.redirected().contains(address))
+                                .orElse(true));
+    }
+
+    static Optional<SharedLinkView> link(Optional<NetworkView> view, Attachment attachment) {
+        return view.map(known -> known.sharedLinks().get(attachment.interfaceName()));
+    }
+}
