@@ -2,6 +2,7 @@ package io.quorumlb.ovs.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlb.ovs.pipeline.OwnedVipPacketsTest;
 import io.quorumlb.ovs.pipeline.HandoverOfUdpTest;
 import io.quorumlb.ovs.pipeline.HandoverPacketsTest;
 import io.quorumlb.ovs.pipeline.RealPacketsTest;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KernelDatapathTest {
     private static final Path ROOT = Repository.ROOT;
     private static final List<Class<?>> TESTS = List.of(
-            RealPacketsTest.class, HandoverPacketsTest.class, HandoverOfUdpTest.class, SwitchLifecycleTest.class);
+            RealPacketsTest.class, HandoverPacketsTest.class, HandoverOfUdpTest.class, SwitchLifecycleTest.class, OwnedVipPacketsTest.class);
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it

@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sends real packets to two nodes that share their only interface with their switch. */
 @Tag("slow")
-class OwnedVipPacketsTest {
+public class OwnedVipPacketsTest {
     private static final int POOL = 7;
     private static final int PORT = 8080;
     /** Has set and clear bits at both ends, so that every kind of difference occurs. */

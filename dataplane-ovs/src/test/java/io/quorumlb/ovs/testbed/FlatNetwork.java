@@ -38,7 +38,7 @@ public final class FlatNetwork implements AutoCloseable {
      * @param nodeCount 1 to 3
      */
     public FlatNetwork(Path directory, int nodeCount) throws IOException {
-        for (String tool : List.of("ovs-vswitchd", "python3", "ethtool", "tc")) {
+        for (String tool : List.of("ovs-vswitchd", "python3", "ethtool")) {
             OvsTools.require(tool);
         }
         this.directory = directory;
@@ -53,7 +53,6 @@ public final class FlatNetwork implements AutoCloseable {
             link.run("sysctl", "-qwe", "net.bridge.bridge-nf-call-iptables=0", "net.bridge.bridge-nf-call-ip6tables=0");
             batch(
                     link,
-                    "ip",
                     "link add lan0 type bridge mcast_snooping 0",
                     "link set lan0 addrgenmode none",
                     "link set lan0 up");
@@ -112,20 +111,15 @@ public final class FlatNetwork implements AutoCloseable {
                 commands.add("route add default via " + FlatFixture.address(family, network, FlatFixture.ROUTER));
             }
         }
-        batch(namespace, "ip", commands.toArray(String[]::new));
+        batch(namespace, commands.toArray(String[]::new));
     }
 
-    private void batch(Namespace namespace, String tool, String... commands) {
-        batch(directory, namespace, tool, List.of(commands));
-    }
-
-    /** Runs commands of {@code ip} or {@code tc} in one process. */
-    static void batch(Path directory, Namespace namespace, String tool, List<String> commands) {
+    /** Runs commands of {@code ip} in one process. */
+    private void batch(Namespace namespace, String... commands) {
         try {
-            namespace.run(
-                    tool,
+            namespace.ip(
                     "-batch",
-                    Files.write(directory.resolve("batch"), commands).toString());
+                    Files.write(directory.resolve("batch"), List.of(commands)).toString());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

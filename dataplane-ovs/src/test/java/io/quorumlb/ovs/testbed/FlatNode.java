@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.testbed;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import io.quorumlb.linux.SharedInterface;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Ipv6Address;
@@ -28,9 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A node of a {@link FlatNetwork}: a host whose only interface is shared with an Open vSwitch by tc filters. */
 public final class FlatNode implements AutoCloseable {
-    private static final String TO_SWITCH = " action mirred egress redirect dev lbh";
-    private static final String COPY_TO_SWITCH = " action mirred egress mirror dev lbh";
-    private static final String SOLICITATION = "match ip6 protocol 58 0xff match u8 135 0xff at 40";
+    private static final SharedInterface SHARED = new SharedInterface("eth0", "lbh", "lbs");
 
     private final int number;
     private final FlatHost host;
@@ -42,33 +42,14 @@ public final class FlatNode implements AutoCloseable {
     FlatNode(int number, FlatHost host, Path directory) {
         this.number = number;
         this.host = host;
-        FlatNetwork.batch(
-                directory,
-                host.namespace(),
-                "ip",
-                List.of(
-                        "link add lbh address %s type veth peer name lbs".formatted(mac()),
-                        "link set lbh addrgenmode none",
-                        "link set lbs addrgenmode none",
-                        "link set lbh arp off up",
-                        "link set lbs arp off up"));
+        var _ = host.namespace().call(() -> {
+            SHARED.repairVeth();
+            SHARED.repairFilters();
+            return SHARED.read();
+        });
         if (!PrivateSwitch.onKernel()) {
             host.namespace().run("ethtool", "-K", "lbh", "tx", "off");
         }
-        FlatNetwork.batch(
-                directory,
-                host.namespace(),
-                "tc",
-                List.of(
-                        "qdisc add dev eth0 clsact",
-                        "qdisc add dev lbh clsact",
-                        "filter add dev lbh ingress pref 1 protocol all u32 match ether dst " + mac()
-                                + " action mirred ingress redirect dev eth0",
-                        "filter add dev lbh ingress pref 2 protocol all u32 match u32 0 0"
-                                + " action mirred egress redirect dev eth0",
-                        "filter add dev eth0 egress pref 1 protocol all u32 match ether dst " + mac() + TO_SWITCH,
-                        "filter add dev eth0 egress pref 2 protocol arp u32 match u16 1 0xffff at 6" + COPY_TO_SWITCH,
-                        "filter add dev eth0 egress pref 3 protocol ipv6 u32 " + SOLICITATION + COPY_TO_SWITCH));
         ovs = PrivateSwitch.inNamespace(directory, host.namespace());
         ovs.vsctl(
                 "add-port",
@@ -143,35 +124,13 @@ public final class FlatNode implements AutoCloseable {
 
     /** Adds tc filters for more addresses. */
     public void redirect(SortedSet<IpAddress> addresses) {
-        List<String> filters = new ArrayList<>();
-        addresses.stream().filter(redirected::add).forEach(address -> filters.addAll(filters(address)));
-        if (!filters.isEmpty()) {
-            FlatNetwork.batch(ovs.directory(), host.namespace(), "tc", filters);
+        if (redirected.addAll(addresses)) {
+            SharedInterface.Redirects found = host.namespace().call(() -> {
+                SHARED.redirect(redirected);
+                return SHARED.read();
+            });
+            assertEquals(new SharedInterface.Redirects(redirected, true, ""), found);
         }
-    }
-
-    private List<String> filters(IpAddress address) {
-        String add = "filter add dev eth0 ingress ";
-        String toNode = "u32 match ether dst " + mac();
-        String hex = HexFormat.of().formatHex(address.bytes());
-        return switch (address) {
-            case Ipv4Address _ ->
-                List.of(
-                        add + "pref 1 protocol ip %s match ip dst %s/32".formatted(toNode, address) + TO_SWITCH,
-                        add
-                                + "pref 3 protocol arp u32 match u32 0x%s 0xffffffff at 24".formatted(hex)
-                                + COPY_TO_SWITCH);
-            case Ipv6Address _ -> {
-                var target = new StringBuilder(SOLICITATION);
-                for (int word = 0; word < 4; word++) {
-                    target.append(" match u32 0x%s 0xffffffff at %d"
-                            .formatted(hex.substring(8 * word, 8 * word + 8), 48 + 4 * word));
-                }
-                yield List.of(
-                        add + "pref 2 protocol ipv6 %s match ip6 dst %s/128".formatted(toNode, address) + TO_SWITCH,
-                        add + "pref 2 protocol ipv6 u32 " + target + TO_SWITCH);
-            }
-        };
     }
 
     /** Sends gratuitous ARP or an unsolicited neighbour advertisement for an address. */
