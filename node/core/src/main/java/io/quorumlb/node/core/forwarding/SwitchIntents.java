@@ -1,5 +1,7 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.ovs.pipeline.YieldFlows;
+import java.util.OptionalInt;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.Listener;
@@ -220,6 +222,8 @@ public final class SwitchIntents {
                         new SegmentPort(port.get(), step.log.cluster().gatewaysOf(segment, step.settings.self())));
             }
         }
+        // The switch has learned these flows by itself. As part of the intent they are not repaired.
+        segments.replaceAll((_, segment) -> segment.withYielded(YieldFlows.yielded(segment.vips(), snapshot)));
         SortedMap<IpFamily, MacAddress> nextHops = new TreeMap<>();
         step.settings
                 .nextHops()
@@ -266,10 +270,13 @@ public final class SwitchIntents {
         SwitchPort internal = snapshot.ports().get(attachment.interfaceName());
         Optional<InterfaceAddress> own =
                 step.network.view().map(view -> view.interfaces().get(attachment.interfaceName()));
-        if (external == null || internal == null || own.isEmpty()) {
+        if (external == null || own.isEmpty() || (internal == null && !attachment.shared())) {
             return Optional.empty();
         }
         return Optional.of(new Port(
-                external.number(), internal.number(), own.get().mac(), own.get().addresses()));
+                external.number(),
+                internal == null || attachment.shared() ? OptionalInt.empty() : OptionalInt.of(internal.number()),
+                own.get().mac(),
+                own.get().addresses()));
     }
 }

@@ -152,7 +152,7 @@ public final class ServiceReadiness {
 
     /** Client packets then arrive through other nodes, but members still send some replies to this one. */
     private static boolean allRoutersSilent(StepContext step) {
-        return step.settings.nextHops().values().stream()
+        return !step.settings.nextHops().isEmpty() && step.settings.nextHops().values().stream()
                 .map(router -> step.neighbours
                         .byKey()
                         .get(new NeighbourKey(step.settings.uplink().interfaceName(), router)))

@@ -42,7 +42,9 @@ public final class AttachmentCheck {
      */
     public static Optional<String> familyProblem(
             NodeSettings settings, Model model, Optional<NetworkView> view, IpFamily family) {
-        if (!settings.nextHops().containsKey(family)) {
+        // Where the uplink is a segment too, clients may be on the link, and replies return the way that requests came.
+        boolean needsNextHop = !settings.segments().containsValue(settings.uplink());
+        if (needsNextHop && !settings.nextHops().containsKey(family)) {
             return Optional.of("no %s next hop is configured on the uplink".formatted(family));
         }
         SortedMap<String, InterfaceAddress> interfaces =
@@ -80,7 +82,7 @@ public final class AttachmentCheck {
             missing.add("interface %s of %s is missing or has no address".formatted(name, network));
         }
         snapshot.ifPresent(held -> {
-            for (String port : List.of(attachment.port(), name)) {
+            for (String port : attachment.shared() ? List.of(attachment.port()) : List.of(attachment.port(), name)) {
                 if (!held.ports().containsKey(port)) {
                     missing.add("port %s of %s is missing from the bridge".formatted(port, network));
                 }
