@@ -2,9 +2,9 @@ package io.quorumlb.ovs.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlb.ovs.pipeline.OwnedVipPacketsTest;
 import io.quorumlb.ovs.pipeline.HandoverOfUdpTest;
 import io.quorumlb.ovs.pipeline.HandoverPacketsTest;
+import io.quorumlb.ovs.pipeline.OwnedVipPacketsTest;
 import io.quorumlb.ovs.pipeline.RealPacketsTest;
 import io.quorumlb.ovs.pipeline.SwitchLifecycleTest;
 import io.quorumlb.testing.OvsTools;
@@ -33,7 +33,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KernelDatapathTest {
     private static final Path ROOT = Repository.ROOT;
     private static final List<Class<?>> TESTS = List.of(
-            RealPacketsTest.class, HandoverPacketsTest.class, HandoverOfUdpTest.class, SwitchLifecycleTest.class, OwnedVipPacketsTest.class);
+            RealPacketsTest.class,
+            HandoverPacketsTest.class,
+            HandoverOfUdpTest.class,
+            SwitchLifecycleTest.class,
+            OwnedVipPacketsTest.class);
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it

@@ -1,10 +1,9 @@
 package io.quorumlb.ovs.testbed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.quorumlb.linux.SharedInterface;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.net.Ipv4Address;
-import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
@@ -20,9 +19,6 @@ import io.quorumlb.ovs.pipeline.SlotFunctions;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;

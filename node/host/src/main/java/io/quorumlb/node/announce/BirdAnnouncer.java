@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -32,11 +33,20 @@ public final class BirdAnnouncer implements Announcer {
      * @param lease the lease file, rewritten with a higher number at each renewal
      */
     public BirdAnnouncer(Path socket, SortedMap<IpFamily, Path> includes, Path lease) {
+        this(socket, includes, lease, Optional.empty());
+    }
+
+    /**
+     * Creates an announcer whose watchdog may also watch the switch.
+     *
+     * @param switchPidFile the PID file of ovs-vswitchd, if the uplink is shared
+     */
+    public BirdAnnouncer(Path socket, SortedMap<IpFamily, Path> includes, Path lease, Optional<Path> switchPidFile) {
         this.socket = socket;
         List<BirdRoutes> found = new ArrayList<>();
         includes.forEach((family, include) -> found.add(new BirdRoutes(family, new AtomicTextFile(include))));
         this.protocols = List.copyOf(found);
-        this.lease = new RouteLease(new AtomicTextFile(lease), socket);
+        this.lease = new RouteLease(new AtomicTextFile(lease), socket, switchPidFile.map(AtomicTextFile::new));
     }
 
     @Override

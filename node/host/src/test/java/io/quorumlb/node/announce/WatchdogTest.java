@@ -1,15 +1,20 @@
 package io.quorumlb.node.announce;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -52,19 +57,32 @@ class WatchdogTest {
 
     /** Returns how long it took until BIRD's protocol for the VIPs had the state. */
     private static Duration await(RealBird bird, String wanted, Duration longest) throws BirdException {
+        return await(bird, "vips", wanted, longest);
+    }
+
+    private static Duration await(RealBird bird, String protocol, String wanted, Duration longest)
+            throws BirdException {
         long start = System.nanoTime();
-        String found = state(bird);
+        String found = state(bird, protocol);
         while (!found.equals(wanted)) {
             Duration waited = Duration.ofNanos(System.nanoTime() - start);
-            assertTrue(waited.compareTo(longest) < 0, "vips is '%s' after %s".formatted(found, waited));
+            assertTrue(waited.compareTo(longest) < 0, "%s is '%s' after %s".formatted(protocol, found, waited));
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-            found = state(bird);
+            found = state(bird, protocol);
         }
         return Duration.ofNanos(System.nanoTime() - start);
     }
 
     private static String state(RealBird bird) throws BirdException {
-        return bird.ask("show protocols vips").texts(1002).getFirst().strip().split("\\s+", -1)[3];
+        return state(bird, "vips");
+    }
+
+    private static String state(RealBird bird, String protocol) throws BirdException {
+        return bird.ask("show protocols " + protocol)
+                .texts(1002)
+                .getFirst()
+                .strip()
+                .split("\\s+", -1)[3];
     }
 
     private static void signal(Process process, String name) throws IOException, InterruptedException {
@@ -102,6 +120,51 @@ class WatchdogTest {
             } finally {
                 end(second);
             }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void endOfTheSwitchWithdrawsTheSpareRoutesToo() throws Exception {
+        String configuration = """
+                log "%1$s/bird.log" all;
+                router id 192.0.2.1;
+                protocol device {}
+                protocol static vips {
+                    disabled yes;
+                    ipv4;
+                    include "%1$s/vips.conf";
+                }
+                protocol static vips_spare {
+                    disabled yes;
+                    ipv4 { preference 100; };
+                    include "%1$s/vips.conf";
+                }
+                """.formatted(directory);
+        Process vswitchd = new ProcessBuilder("cat").start();
+        try (var bird = RealBird.start(directory, configuration)) {
+            Path pidFile = Files.writeString(directory.resolve("ovs-vswitchd.pid"), vswitchd.pid() + "\n");
+            var announcer = new BirdAnnouncer(
+                    bird.socket, new TreeMap<>(Map.of(IpFamily.IPV4, bird.include)), bird.lease, Optional.of(pidFile));
+            Process watchdog = watchdog(bird);
+            try {
+                assertTrue(announcer.announce(VIPS).announced());
+                await(bird, "down", PATIENCE.plus(SOON));
+                assertEquals("up", state(bird, "vips_spare"), "the switch still forwards");
+
+                end(vswitchd);
+                await(bird, "vips_spare", "down", SOON);
+                assertFalse(announcer.restore().announced(), "only a verified switch gets its routes back");
+
+                Files.writeString(pidFile, ProcessHandle.current().pid() + "\n");
+                end(watchdog);
+                assertTrue(announcer.announce(VIPS).announced());
+                assertEquals("up", state(bird, "vips_spare"));
+            } finally {
+                end(watchdog);
+            }
+        } finally {
+            end(vswitchd);
         }
     }
 

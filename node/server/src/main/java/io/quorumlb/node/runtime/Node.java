@@ -56,6 +56,7 @@ import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.proto.v1.Examination;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -356,9 +357,17 @@ public final class Node {
                 kernel::redirect,
                 configuration
                         .announce()
-                        .<Announcer>map(bird -> new BirdAnnouncer(bird.birdSocket(), bird.vips(), bird.lease()))
+                        .<Announcer>map(bird ->
+                                new BirdAnnouncer(bird.birdSocket(), bird.vips(), bird.lease(), switchPidFile()))
                         .orElseGet(NoAnnouncer::new),
                 _ -> connect(links, peers));
+    }
+
+    /** On a shared uplink BGP and BFD do not notice the end of the switch, so the watchdog needs its process ID. */
+    private Optional<Path> switchPidFile() {
+        return configuration.uplink().attachment().shared()
+                ? Optional.of(configuration.ovs().rundir().resolve("ovs-vswitchd.pid"))
+                : Optional.empty();
     }
 
     /** Connects to the membership in the current state, which may be newer than that of the effect. */

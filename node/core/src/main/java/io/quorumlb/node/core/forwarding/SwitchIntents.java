@@ -1,7 +1,5 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.ovs.pipeline.YieldFlows;
-import java.util.OptionalInt;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.Listener;
@@ -34,8 +32,10 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.pipeline.YieldFlows;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;

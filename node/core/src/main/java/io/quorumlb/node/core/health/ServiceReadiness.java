@@ -152,11 +152,12 @@ public final class ServiceReadiness {
 
     /** Client packets then arrive through other nodes, but members still send some replies to this one. */
     private static boolean allRoutersSilent(StepContext step) {
-        return !step.settings.nextHops().isEmpty() && step.settings.nextHops().values().stream()
-                .map(router -> step.neighbours
-                        .byKey()
-                        .get(new NeighbourKey(step.settings.uplink().interfaceName(), router)))
-                .allMatch(router -> router != null && router.fellSilent());
+        return !step.settings.nextHops().isEmpty()
+                && step.settings.nextHops().values().stream()
+                        .map(router -> step.neighbours
+                                .byKey()
+                                .get(new NeighbourKey(step.settings.uplink().interfaceName(), router)))
+                        .allMatch(router -> router != null && router.fellSilent());
     }
 
     /** In panic mode members receive traffic although they are down, which is not a fault of this node. */
