@@ -1,0 +1,80 @@
+package io.quorumlb.node.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.consensus.ownership.NodeLink;
+import io.quorumlb.consensus.ownership.Ownership;
+import io.quorumlb.consensus.ownership.VipAssignment;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.proto.v1.ChangeKind;
+import io.quorumlb.proto.v1.ClusterEvent;
+import io.quorumlb.proto.v1.CreateLoadBalancerRequest;
+import io.quorumlb.proto.v1.ListChangesRequest;
+import io.quorumlb.proto.v1.RemoveNodeRequest;
+import io.quorumlb.proto.v1.ReplaceNodeRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node's VIPs move before it is removed or replaced. Node n4 is a non-voter that never starts. */
+@Tag("slow")
+class VipEvacuationTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final IpAddress VIP = IpAddress.parse("10.20.0.50");
+    private static final NodeId N4 = new NodeId("n4");
+
+    private final StandaloneCluster site = StandaloneCluster.serving();
+
+    VipEvacuationTest() throws IOException, InterruptedException {
+        var _ = site.node.commit(new Command.SetFeatureLevel(Ownership.SINCE));
+        var _ = site.node.commit(new Command.BootstrapCluster(List.of(
+                new ClusterNode(StandaloneNode.N1, IpAddress.parse("192.0.2.11"), VotingRole.VOTER, "disk"),
+                new ClusterNode(N4, IpAddress.parse("192.0.2.14"), VotingRole.NON_VOTER, "other disk"))));
+        assertTrue(site.node.watch.await(state -> state.settings().nodes().contains(N4), PATIENCE));
+        var _ = site.api().createLoadBalancer(CreateLoadBalancerRequest.newBuilder()
+                .setLoadBalancer(io.quorumlb.proto.v1.LoadBalancer.newBuilder().setName("shop").setVip(VIP.toString()))
+                .build());
+        assertTrue(site.node.watch.await(state -> state.cluster().vipOwners().containsKey(VIP), PATIENCE));
+        var link = new NodeLink(MacAddress.parse("02:00:00:00:04:04"), false);
+        var _ = site.node.commit(new Command.SetNodeLinks(new TreeMap<>(Map.of(N4, new TreeMap<>(Map.of("p2", link))))));
+        var _ = site.node.commit(new Command.AssignVips(List.of(VipAssignment.move(VIP, N4)), "test"));
+        assertTrue(site.node.watch.await(
+                state -> state.cluster().ownership().owner(VIP).filter(owner -> !owner.previousOwners().isEmpty()).isPresent(), PATIENCE));
+    }
+
+    @AfterEach
+    void close() {
+        site.close();
+    }
+
+    @ParameterizedTest(name = "replace: {0}")
+    @ValueSource(booleans = {false, true})
+    void vipHasItsNewOwnerBeforeTheMembershipChanges(boolean replace) {
+        if (replace) {
+            var _ = site.api().replaceNode(ReplaceNodeRequest.newBuilder().setId("n4").build());
+        } else {
+            var _ = site.api().removeNode(RemoveNodeRequest.newBuilder().setId("n4").build());
+        }
+
+        long since = site.api().listChanges(ListChangesRequest.getDefaultInstance()).getSince();
+        List<String> owners = site.api().listChanges(ListChangesRequest.newBuilder().setAfterIndex(since).build()).getChangesList().stream()
+                .flatMap(entry -> entry.getChange().getEventsList().stream())
+                .takeWhile(event -> !event.hasNode() || event.getNode().getKind() == ChangeKind.CHANGE_KIND_CREATED)
+                .filter(ClusterEvent::hasVip)
+                .map(event -> event.getVip().getOwner())
+                .toList();
+        assertEquals(List.of("n1", "n4", "n1"), owners);
+    }
+}
