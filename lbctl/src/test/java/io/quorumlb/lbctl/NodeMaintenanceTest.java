@@ -68,7 +68,8 @@ class NodeMaintenanceTest {
 
     @Test
     void maintenanceWaitsForTheNewOwnerOfAVipAndNamesWhatARestartBreaks() throws TextFormat.ParseException {
-        String vip = GIVEN_AWAY + "vips { address: '10.20.0.50' source_nat: true owner: '%s' state: VIP_STATE_%s } packets: 7 ";
+        String vip = GIVEN_AWAY
+                + "vips { address: '10.20.0.50' source_nat: true owner: '%s' state: VIP_STATE_%s } packets: 7 ";
         progress(
                 vip.formatted("n2", "ANSWERED") + "packets_age_millis: 9000",
                 vip.formatted("n3", "UNANSWERED"),

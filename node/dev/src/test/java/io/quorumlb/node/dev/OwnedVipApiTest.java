@@ -56,7 +56,8 @@ class OwnedVipApiTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String VIP = "10.30.0.50";
     private static final String VIP6 = "fd00:30::50";
-    private static final String MANIFEST = """
+    private static final String MANIFEST =
+            """
         site {
           segments { name: 'app' prefix: '10.20.0.0/24' prefix6: 'fd00:20::/64' }
           segments {
@@ -77,18 +78,21 @@ class OwnedVipApiTest {
         }
         """.formatted("type: MONITOR_TYPE_TCP interval_millis: 1000 timeout_millis: 900 rise: 1 fall: 3");
 
-    private final DevPorts ports = new DevPorts(new DevPorts(23_000).nextFreeRange().orElseThrow());
+    private final DevPorts ports =
+            new DevPorts(new DevPorts(23_000).nextFreeRange().orElseThrow());
     private final SortedMap<String, ManagedChannel> channels = new TreeMap<>();
     private DevCluster cluster;
 
     @BeforeAll
     void start() throws Exception {
         cluster = DevCluster.start(ports);
-        assertTrue(cluster.await(state -> state.ready() && state.cluster().featureLevel() >= Ownership.SINCE, PATIENCE));
+        assertTrue(
+                cluster.await(state -> state.ready() && state.cluster().featureLevel() >= Ownership.SINCE, PATIENCE));
         for (int node = 1; node <= 3; node++) {
             channels.put(
                     "n" + node,
-                    Grpc.newChannelBuilderForAddress("127.0.0.1", ports.api(node), InsecureChannelCredentials.create()).build());
+                    Grpc.newChannelBuilderForAddress("127.0.0.1", ports.api(node), InsecureChannelCredentials.create())
+                            .build());
         }
         ApplyRequest manifest = TextFormat.parse(MANIFEST, ApplyRequest.class);
         var _ = retried(() -> api("n1").apply(manifest));
@@ -128,7 +132,8 @@ class OwnedVipApiTest {
 
     private List<Vip> awaitVips(String node, Predicate<List<Vip>> condition) {
         return retried(() -> {
-            List<Vip> vips = api(node).listVips(ListVipsRequest.getDefaultInstance()).getVipsList();
+            List<Vip> vips =
+                    api(node).listVips(ListVipsRequest.getDefaultInstance()).getVipsList();
             if (!condition.test(vips)) {
                 throw Status.ABORTED.withDescription(vips.toString()).asRuntimeException();
             }
@@ -138,31 +143,45 @@ class OwnedVipApiTest {
 
     private Vip awaitVip(String node, String address, Predicate<Vip> condition) {
         Predicate<Vip> wanted = vip -> vip.getAddress().equals(address) && condition.test(vip);
-        return awaitVips(node, vips -> vips.stream().anyMatch(wanted)).stream().filter(wanted).findFirst().orElseThrow();
+        return awaitVips(node, vips -> vips.stream().anyMatch(wanted)).stream()
+                .filter(wanted)
+                .findFirst()
+                .orElseThrow();
     }
 
     private Vip moveAndWait(String address, String to) {
-        var _ = retried(() -> api("n1").moveVip(MoveVipRequest.newBuilder().setAddress(address).setNode(to).build()));
-        return awaitVip("n1", address, vip -> vip.getOwner().equals(to) && vip.getState() == VipState.VIP_STATE_ANSWERED);
+        var _ = retried(() -> api("n1")
+                .moveVip(MoveVipRequest.newBuilder()
+                        .setAddress(address)
+                        .setNode(to)
+                        .build()));
+        return awaitVip(
+                "n1", address, vip -> vip.getOwner().equals(to) && vip.getState() == VipState.VIP_STATE_ANSWERED);
     }
 
     @Test
     void retriedMoveReturnsItsFirstResultAndIsAuditedAndWatched() {
         moveAndWait(VIP6, "n1");
-        long index = api("n1").listChanges(ListChangesRequest.getDefaultInstance()).getIndex();
+        long index =
+                api("n1").listChanges(ListChangesRequest.getDefaultInstance()).getIndex();
         var request = MoveVipRequest.newBuilder()
                 .setAddress("FD00:30:0::50")
                 .setNode("N2")
                 .setOptions(WriteOptions.newBuilder().setRequestId("move-1"));
         MoveVipResponse first = retried(() -> api("n1").moveVip(request.build()));
-        assertEquals(VipMove.newBuilder().setAddress(VIP6).setFrom("n1").setTo("n2").build(), first.getMove());
+        assertEquals(
+                VipMove.newBuilder().setAddress(VIP6).setFrom("n1").setTo("n2").build(), first.getMove());
 
         Vip moved = moveAndWait(VIP6, "n3");
 
         assertEquals(first, retried(() -> api("n1").moveVip(request.build())));
         assertEquals(List.of("n2", "n1"), moved.getPreviousOwnersList());
         assertEquals(moved.getRevision(), awaitVip("n1", VIP6, _ -> true).getRevision());
-        CommittedChange change = api("n1").listChanges(ListChangesRequest.newBuilder().setAfterIndex(index).build()).getChangesList().stream()
+        CommittedChange change = api("n1")
+                .listChanges(
+                        ListChangesRequest.newBuilder().setAfterIndex(index).build())
+                .getChangesList()
+                .stream()
                 .filter(entry -> entry.getWrite().getRequestId().equals("move-1"))
                 .findFirst()
                 .orElseThrow();
@@ -175,30 +194,47 @@ class OwnedVipApiTest {
         List.of(VIP, VIP6, "fd00:30::51").forEach(vip -> moveAndWait(vip, "n2"));
         var dryRun = RebalanceVipsRequest.newBuilder().setDryRun(true).build();
 
-        assertFalse(retried(() -> api("n1").rebalanceVips(dryRun)).getMovesList().isEmpty());
-        assertEquals(3, api("n1").listVips(ListVipsRequest.newBuilder().setNode("n2").build()).getVipsCount());
+        assertFalse(
+                retried(() -> api("n1").rebalanceVips(dryRun)).getMovesList().isEmpty());
+        assertEquals(
+                3,
+                api("n1")
+                        .listVips(ListVipsRequest.newBuilder().setNode("n2").build())
+                        .getVipsCount());
 
         // A rebalance leaves out a node whose report is late, so it is repeated.
-        var _ = awaitVips("n1", vips -> api("n1").rebalanceVips(RebalanceVipsRequest.getDefaultInstance()).getMovesCount() == 0
-                && vips.stream().map(Vip::getOwner).distinct().count() == 3);
+        var _ = awaitVips(
+                "n1",
+                vips -> api("n1")
+                                        .rebalanceVips(RebalanceVipsRequest.getDefaultInstance())
+                                        .getMovesCount()
+                                == 0
+                        && vips.stream().map(Vip::getOwner).distinct().count() == 3);
     }
 
     @Test
     void maintenanceMovesTheVipAndRejectsAMoveBack() {
         moveAndWait(VIP, "n3");
         var maintenance = SetNodeMaintenanceRequest.newBuilder().setNode("n3").setForce(true);
-        var _ = retried(() -> api("n1").setNodeMaintenance(maintenance.setMaintenance(true).build()));
+        var _ = retried(() ->
+                api("n1").setNodeMaintenance(maintenance.setMaintenance(true).build()));
         try {
-            Vip moved = awaitVip("n1", VIP, vip -> !vip.getOwner().equals("n3") && vip.getState() == VipState.VIP_STATE_ANSWERED);
+            Vip moved = awaitVip(
+                    "n1", VIP, vip -> !vip.getOwner().equals("n3") && vip.getState() == VipState.VIP_STATE_ANSWERED);
 
             assertTrue(moved.getPreviousOwnersList().contains("n3"));
-            assertTrue(api("n1").getNodeMaintenance(GetNodeMaintenanceRequest.newBuilder().setNode("n3").build())
-                    .getVipsList().stream().anyMatch(vip -> vip.getAddress().equals(VIP)));
+            assertTrue(api("n1")
+                    .getNodeMaintenance(
+                            GetNodeMaintenanceRequest.newBuilder().setNode("n3").build())
+                    .getVipsList()
+                    .stream()
+                    .anyMatch(vip -> vip.getAddress().equals(VIP)));
             assertEquals(
                     "FAILED_PRECONDITION: VIP 10.30.0.50 cannot move: node n3 is in maintenance. See 'lbctl cluster status'",
                     rejection(VIP, "n3"));
         } finally {
-            var _ = retried(() -> api("n1").setNodeMaintenance(maintenance.setMaintenance(false).build()));
+            var _ = retried(() -> api("n1")
+                    .setNodeMaintenance(maintenance.setMaintenance(false).build()));
         }
     }
 
@@ -207,23 +243,31 @@ class OwnedVipApiTest {
         moveAndWait(VIP6, "n3");
 
         var _ = DevServiceGrpc.newBlockingStub(channels.get("n1"))
-                .fail(FailRequest.newBuilder().setFault(io.quorumlb.proto.v1.Fault.newBuilder().setName("n3")).build());
+                .fail(FailRequest.newBuilder()
+                        .setFault(io.quorumlb.proto.v1.Fault.newBuilder().setName("n3"))
+                        .build());
 
-        Vip moved = awaitVip("n2", VIP6, vip -> !vip.getOwner().equals("n3") && vip.getState() == VipState.VIP_STATE_ANSWERED);
+        Vip moved = awaitVip(
+                "n2", VIP6, vip -> !vip.getOwner().equals("n3") && vip.getState() == VipState.VIP_STATE_ANSWERED);
         assertFalse(moved.getPreviousOwnersList().contains("n3"));
     }
 
     @Test
     void disabledLoadBalancerWithdrawsItsVip() throws InterruptedException {
         var request = SetLoadBalancerRequest.newBuilder().setName("shop");
-        var _ = retried(() -> api("n1").setLoadBalancer(request.setState(LoadBalancerState.LOAD_BALANCER_STATE_DISABLED).build()));
+        var _ = retried(() -> api("n1")
+                .setLoadBalancer(request.setState(LoadBalancerState.LOAD_BALANCER_STATE_DISABLED)
+                        .build()));
         try {
             Vip withdrawn = awaitVip("n1", VIP, vip -> vip.getState() == VipState.VIP_STATE_WITHDRAWN);
 
             assertEquals("its load balancer is disabled", withdrawn.getReason());
-            assertTrue(cluster.await(state -> !state.gateways().vips().answered().containsKey(IpAddress.parse(VIP)), PATIENCE));
+            assertTrue(cluster.await(
+                    state -> !state.gateways().vips().answered().containsKey(IpAddress.parse(VIP)), PATIENCE));
         } finally {
-            var _ = retried(() -> api("n1").setLoadBalancer(request.setState(LoadBalancerState.LOAD_BALANCER_STATE_ENABLED).build()));
+            var _ = retried(() -> api("n1")
+                    .setLoadBalancer(request.setState(LoadBalancerState.LOAD_BALANCER_STATE_ENABLED)
+                            .build()));
         }
     }
 
@@ -239,9 +283,12 @@ class OwnedVipApiTest {
     void listIsPagedInAddressOrder() {
         var request = ListVipsRequest.newBuilder().setPageSize(2);
         ListVipsResponse first = api("n1").listVips(request.build());
-        ListVipsResponse second = api("n1").listVips(request.setPageToken(first.getNextPageToken()).build());
+        ListVipsResponse second = api("n1")
+                .listVips(request.setPageToken(first.getNextPageToken()).build());
 
-        assertEquals(List.of(VIP, VIP6), first.getVipsList().stream().map(Vip::getAddress).toList());
+        assertEquals(
+                List.of(VIP, VIP6),
+                first.getVipsList().stream().map(Vip::getAddress).toList());
         assertEquals(List.of("other"), second.getVips(0).getListenersList());
         assertEquals("", second.getNextPageToken());
     }
@@ -251,7 +298,11 @@ class OwnedVipApiTest {
         return retried(() -> {
             var error = assertThrows(
                     StatusRuntimeException.class,
-                    () -> api("n1").moveVip(MoveVipRequest.newBuilder().setAddress(address).setNode(node).build()));
+                    () -> api("n1")
+                            .moveVip(MoveVipRequest.newBuilder()
+                                    .setAddress(address)
+                                    .setNode(node)
+                                    .build()));
             if (error.getStatus().getCode() == Code.UNAVAILABLE) {
                 throw error;
             }

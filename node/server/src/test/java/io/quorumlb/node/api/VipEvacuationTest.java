@@ -43,15 +43,24 @@ class VipEvacuationTest {
                 new ClusterNode(StandaloneNode.N1, IpAddress.parse("192.0.2.11"), VotingRole.VOTER, "disk"),
                 new ClusterNode(N4, IpAddress.parse("192.0.2.14"), VotingRole.NON_VOTER, "other disk"))));
         assertTrue(site.node.watch.await(state -> state.settings().nodes().contains(N4), PATIENCE));
-        var _ = site.api().createLoadBalancer(CreateLoadBalancerRequest.newBuilder()
-                .setLoadBalancer(io.quorumlb.proto.v1.LoadBalancer.newBuilder().setName("shop").setVip(VIP.toString()))
-                .build());
+        var _ = site.api()
+                .createLoadBalancer(CreateLoadBalancerRequest.newBuilder()
+                        .setLoadBalancer(io.quorumlb.proto.v1.LoadBalancer.newBuilder()
+                                .setName("shop")
+                                .setVip(VIP.toString()))
+                        .build());
         assertTrue(site.node.watch.await(state -> state.cluster().vipOwners().containsKey(VIP), PATIENCE));
         var link = new NodeLink(MacAddress.parse("02:00:00:00:04:04"), false);
-        var _ = site.node.commit(new Command.SetNodeLinks(new TreeMap<>(Map.of(N4, new TreeMap<>(Map.of("p2", link))))));
+        var _ = site.node.commit(
+                new Command.SetNodeLinks(new TreeMap<>(Map.of(N4, new TreeMap<>(Map.of("p2", link))))));
         var _ = site.node.commit(new Command.AssignVips(List.of(VipAssignment.move(VIP, N4)), "test"));
         assertTrue(site.node.watch.await(
-                state -> state.cluster().ownership().owner(VIP).filter(owner -> !owner.previousOwners().isEmpty()).isPresent(), PATIENCE));
+                state -> state.cluster()
+                        .ownership()
+                        .owner(VIP)
+                        .filter(owner -> !owner.previousOwners().isEmpty())
+                        .isPresent(),
+                PATIENCE));
     }
 
     @AfterEach
@@ -63,13 +72,21 @@ class VipEvacuationTest {
     @ValueSource(booleans = {false, true})
     void vipHasItsNewOwnerBeforeTheMembershipChanges(boolean replace) {
         if (replace) {
-            var _ = site.api().replaceNode(ReplaceNodeRequest.newBuilder().setId("n4").build());
+            var _ = site.api()
+                    .replaceNode(ReplaceNodeRequest.newBuilder().setId("n4").build());
         } else {
-            var _ = site.api().removeNode(RemoveNodeRequest.newBuilder().setId("n4").build());
+            var _ = site.api()
+                    .removeNode(RemoveNodeRequest.newBuilder().setId("n4").build());
         }
 
-        long since = site.api().listChanges(ListChangesRequest.getDefaultInstance()).getSince();
-        List<String> owners = site.api().listChanges(ListChangesRequest.newBuilder().setAfterIndex(since).build()).getChangesList().stream()
+        long since =
+                site.api().listChanges(ListChangesRequest.getDefaultInstance()).getSince();
+        List<String> owners = site
+                .api()
+                .listChanges(
+                        ListChangesRequest.newBuilder().setAfterIndex(since).build())
+                .getChangesList()
+                .stream()
                 .flatMap(entry -> entry.getChange().getEventsList().stream())
                 .takeWhile(event -> !event.hasNode() || event.getNode().getKind() == ChangeKind.CHANGE_KIND_CREATED)
                 .filter(ClusterEvent::hasVip)

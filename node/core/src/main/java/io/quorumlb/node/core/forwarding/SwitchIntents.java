@@ -219,7 +219,7 @@ public final class SwitchIntents {
                 }
                 segments.put(
                         segment.name(),
-                        new SegmentPort(port.get(), step.log.cluster().gatewaysOf(segment, step.settings.self())));
+                        OwnershipIntents.segmentPort(port.get(), step.log.cluster(), segment, step.settings.self()));
             }
         }
         // The switch has learned these flows by itself. As part of the intent they are not repaired.
