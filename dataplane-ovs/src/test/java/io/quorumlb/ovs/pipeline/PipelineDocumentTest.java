@@ -3,6 +3,8 @@ package io.quorumlb.ovs.pipeline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
@@ -45,6 +47,8 @@ class PipelineDocumentTest {
                     handingOver(DualStackFixture.intent(), DatapathType.SYSTEM),
                     remembering(Optional.of(PoolChanges.elders(first()))),
                     remembering(Optional.empty()),
+                    ownedVip(1),
+                    ownedVip(2),
                     sharing(IpFamily.IPV4),
                     sharing(IpFamily.IPV6),
                     EmptyPoolFixture.empty(_ -> new EmptyPolicy.FailOpen()),
@@ -82,6 +86,24 @@ class PipelineDocumentTest {
             }
         }
         return TwoNodes.intent(family, 1, pool, listeners);
+    }
+
+    /** Returns a node on a shared link. Node 1 owns the VIP and has yielded it. */
+    private static SwitchIntent ownedVip(int node) {
+        IpAddress vip = FlatFixture.vip(IpFamily.IPV4);
+        return FlatFixture.withSegment(
+                FlatFixture.intent(
+                        node, List.of(TestIntents.listener(1, 7, vip, Traffic.port(Protocol.TCP, 80))), List.of()),
+                segment -> segment.withYielded(new TreeSet<>(List.of(vip))));
+    }
+
+    /** The flows that compare revisions have one priority per bit, and are documented by that of bit 0. */
+    private static int documentedPriority(Flow flow) {
+        return flow.key().priority()
+                - flow.key().match().term(Field.REG4)
+                        .filter(_ -> flow.key().table() == PipelineTable.CLAIM_REVISION.id())
+                        .map(term -> Long.numberOfTrailingZeros(term.mask()))
+                        .orElse(0);
     }
 
     private static ServedPool first() {
@@ -181,7 +203,7 @@ class PipelineDocumentTest {
             SortedSet<String> real = new TreeSet<>();
             FLOWS.stream()
                     .filter(flow -> flow.key().table() == table.id())
-                    .forEach(flow -> real.add(flow.key().priority() + " " + kind(flow)));
+                    .forEach(flow -> real.add(documentedPriority(flow) + " " + kind(flow)));
             assertEquals(real, documented, table.name());
         }
     }
