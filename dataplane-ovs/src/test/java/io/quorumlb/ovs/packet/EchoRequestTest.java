@@ -1,13 +1,15 @@
 package io.quorumlb.ovs.packet;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.quorumlb.net.MacAddress;
-import io.quorumlb.net.IpFamily;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.quorumlb.net.IpAddress;
-import org.junit.jupiter.params.provider.EnumSource;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.MacAddress;
 import java.util.Arrays;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
 class EchoRequestTest {
     private static final MacAddress PROBER = new MacAddress(0x0200_0000_0001L);
     private static final MacAddress PROBED = new MacAddress(0x0200_0000_0002L);

@@ -1,18 +1,20 @@
 package io.quorumlb.ovs.pipeline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.util.TreeSet;
-import io.quorumlb.net.Traffic;
-import java.util.Set;
-import io.quorumlb.net.Protocol;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.OptionalInt;
-import java.util.List;
-import io.quorumlb.net.IpFamily;
+
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.testbed.FlatFixture;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+
 /** The flows of a shared link and of owned VIPs. */
 class OwnedVipFlowsTest {
     private static final int POOL = 7;

@@ -3,11 +3,10 @@ package io.quorumlb.ovs.pipeline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.net.IpAddress;
-import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
@@ -22,6 +21,7 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.EmptyPoolFixture;
+import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.ovs.testbed.TwoNodes;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
@@ -100,7 +100,9 @@ class PipelineDocumentTest {
     /** The flows that compare revisions have one priority per bit, and are documented by that of bit 0. */
     private static int documentedPriority(Flow flow) {
         return flow.key().priority()
-                - flow.key().match().term(Field.REG4)
+                - flow.key()
+                        .match()
+                        .term(Field.REG4)
                         .filter(_ -> flow.key().table() == PipelineTable.CLAIM_REVISION.id())
                         .map(term -> Long.numberOfTrailingZeros(term.mask()))
                         .orElse(0);

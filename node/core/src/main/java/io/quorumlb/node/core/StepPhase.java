@@ -4,6 +4,7 @@ import io.quorumlb.node.core.forwarding.RouteAnnouncement;
 import io.quorumlb.node.core.gateway.GatewayArp;
 import io.quorumlb.node.core.gateway.GatewayAssignment;
 import io.quorumlb.node.core.gateway.PeerPathProbe;
+import io.quorumlb.node.core.gateway.VipClaims;
 import io.quorumlb.node.core.gossip.GossipExchange;
 import io.quorumlb.node.core.health.MaintenanceWithdrawal;
 import io.quorumlb.node.core.health.ProbeScheduler;
@@ -89,6 +90,7 @@ enum StepPhase {
             new Task("VIP verification", VipVerification::tick),
             new Task("gateway announcement", GatewayArp::tick),
             new Task("VIP conflict detection", VipConflicts::tick),
+            new Task("VIP claims", VipClaims::tick),
             new Task("maintenance", MaintenanceWithdrawal::tick),
             new Task("route announcement", RouteAnnouncement::tick)),
 

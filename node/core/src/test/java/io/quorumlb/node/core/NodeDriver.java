@@ -195,7 +195,7 @@ public final class NodeDriver {
             }
             case NodeEffect.ProbePeerPath _
             when trouble.isPresent() -> deliver(new NodeEvent.PeerProbeNotSent(trouble.get()));
-            case NodeEffect.ProbePeerPath(var node, var _, var _) ->
+            case NodeEffect.ProbePeerPath(var node, var _, var _, var _) ->
                 later.add(new Later(
                         now.plus(pathAnswers.test(node) ? Duration.ofMillis(2) : LOOK_TIMEOUT),
                         new NodeEvent.PeerPathProbed(node, pathAnswers.test(node))));

@@ -1,23 +1,29 @@
 package io.quorumlb.node.probe;
 
+import io.quorumlb.linux.LinuxException;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.ovs.neighbour.EchoProbe;
+import io.quorumlb.ovs.packet.EchoRequest;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** Checks that another node's switch forwards packets and that its kernel responds. Thread-safe. */
+/** Checks that another node's switch handles packets, by an echo request to the switch or a TCP connection through it. Thread-safe. */
 public final class DatapathProbe {
     /** The discard port, normally closed; a reset is as good a response as a handshake. */
     private static final int CLOSED_PORT = 9;
 
     private static final Duration TIMEOUT = Duration.ofMillis(300);
 
+    private final AtomicInteger tokens = new AtomicInteger();
     private final Function<IpAddress, ProbeAttempt<Boolean>> neighbours;
 
     /**
@@ -30,12 +36,33 @@ public final class DatapathProbe {
     }
 
     /**
-     * Returns true if the other node's kernel accepts or rejects a connection within 300 ms. Blocks for at most that
-     * long.
+     * Returns true if the other node responds within 300 ms: its switch with an echo reply, or its kernel by accepting
+     * or rejecting a connection. Blocks for about that long.
      *
      * <p>Never throws: any other outcome counts as no response.
      */
     public ProbeAttempt<Boolean> probe(NodeEffect.ProbePeerPath request) {
+        return request.echo().map(echo -> echo(request, echo)).orElseGet(() -> connect(request));
+    }
+
+    /** Uses a platform thread, because the native calls would block a virtual thread's carrier. */
+    private ProbeAttempt<Boolean> echo(NodeEffect.ProbePeerPath probe, NodeEffect.ProbePeerPath.Echo echo) {
+        var request = new EchoRequest(echo.to(), echo.from(), probe.source(), probe.target(), tokens.incrementAndGet());
+        var result = new CompletableFuture<ProbeAttempt<Boolean>>();
+        Thread.ofPlatform().name("datapath-probe").daemon().start(() -> {
+            try {
+                result.complete(new ProbeAttempt.Sent<>(EchoProbe.responds(echo.interfaceName(), request, TIMEOUT)));
+            } catch (LinuxException e) {
+                result.complete(new ProbeAttempt.NotSent<>("cannot probe node %s on %s: %s"
+                        .formatted(probe.node(), echo.interfaceName(), e.getMessage())));
+            } catch (RuntimeException | Error e) {
+                result.completeExceptionally(e);
+            }
+        });
+        return result.join();
+    }
+
+    private ProbeAttempt<Boolean> connect(NodeEffect.ProbePeerPath request) {
         Deadline deadline = Deadline.startingNow(TIMEOUT);
         try (SocketChannel _ =
                 TcpConnector.open(request.source(), new MemberKey(request.target(), CLOSED_PORT), deadline)) {

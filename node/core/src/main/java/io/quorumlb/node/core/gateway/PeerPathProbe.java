@@ -1,7 +1,11 @@
 package io.quorumlb.node.core.gateway;
 
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gateway.state.PeerPathState;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
 import io.quorumlb.node.core.network.NeighbourResolution;
@@ -22,9 +26,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Distinguishes a dead controller from a dead node. When a node's gossip stops, this node probes that node's local
- * address in a shared segment. A response shows that its switch forwards and its kernel runs, whatever the state of its
- * controller.
+ * Distinguishes a dead controller from a dead node. When a node's gossip stops, this node probes that node's datapath.
+ * A response shows that its switch forwards, whatever the state of its controller.
+ *
+ * <p>On a shared link the host responds even if its switch is dead, and on any link the kernel datapath keeps forwarding
+ * with its cached flows. In a segment that is shared or has owned VIPs, the probe is therefore an echo request that only
+ * a running ovs-vswitchd with flows can answer. Elsewhere it is a TCP connection to the node's local address.
  */
 public final class PeerPathProbe {
     /** Heartbeats arrive every 500 ms. */
@@ -113,18 +120,57 @@ public final class PeerPathProbe {
 
     private static void probe(StepContext step, NodeId node) {
         PeerPathState pathState = step.gateways.paths().getOrDefault(node, PeerPathState.first(step.now));
-        List<ProbePath> paths = probePaths(step, node);
-        if (step.now.reached(pathState.nextProbe()) && !paths.isEmpty()) {
-            if (pathState.probesSent() == 0) {
-                refreshMacs(step, paths);
-            }
+        List<NodeEffect.ProbePeerPath> probes =
+                step.now.reached(pathState.nextProbe()) ? echoProbes(step, node) : List.of();
+        if (step.now.reached(pathState.nextProbe()) && probes.isEmpty()) {
+            probes = tcpProbes(step, node, pathState);
+        }
+        if (!probes.isEmpty()) {
             // Rotates through the segments, so that one broken link is not mistaken for a dead node.
-            ProbePath path = paths.get(pathState.probesSent() % paths.size());
+            step.emit(probes.get(pathState.probesSent() % probes.size()));
             pathState = pathState.probeSent(step.now.plus(PERIOD));
-            step.emit(new NodeEffect.ProbePeerPath(
-                    node, path.source(), path.target().address()));
         }
         put(step, node, pathState);
+    }
+
+    /** Returns one probe for each segment in which the node's switch responds to echo requests for its own gateway. */
+    private static List<NodeEffect.ProbePeerPath> echoProbes(StepContext step, NodeId node) {
+        Model model = step.log.cluster().model();
+        List<NodeEffect.ProbePeerPath> probes = new ArrayList<>();
+        step.log
+                .cluster()
+                .nodeMacs()
+                .getOrDefault(node, new TreeMap<>())
+                .forEach((name, link) -> model.segment(name)
+                        .filter(segment -> link.shared() || model.ownedVips().containsValue(segment))
+                        .flatMap(segment -> echoProbe(step, node, segment, link.mac()))
+                        .ifPresent(probes::add));
+        return probes;
+    }
+
+    private static Optional<NodeEffect.ProbePeerPath> echoProbe(
+            StepContext step, NodeId node, Segment segment, MacAddress mac) {
+        return Optional.ofNullable(step.settings.segments().get(segment.name()))
+                .flatMap(attachment -> segment.gateways(node).stream()
+                        .map(gateway -> new NeighbourKey(attachment.interfaceName(), gateway))
+                        .flatMap(key -> NeighbourResolution.request(step, key).stream())
+                        .findFirst())
+                .map(route -> new NodeEffect.ProbePeerPath(
+                        node,
+                        route.source(),
+                        route.target(),
+                        Optional.of(new NodeEffect.ProbePeerPath.Echo(route.interfaceName(), route.mac(), mac))));
+    }
+
+    private static List<NodeEffect.ProbePeerPath> tcpProbes(StepContext step, NodeId node, PeerPathState pathState) {
+        List<ProbePath> paths = probePaths(step, node);
+        if (pathState.probesSent() == 0 && !paths.isEmpty()) {
+            refreshMacs(step, paths);
+        }
+        return paths.stream()
+                .map(path -> new NodeEffect.ProbePeerPath(
+                        node, path.source(), path.target().address()))
+                .toList();
     }
 
     /**
@@ -145,7 +191,12 @@ public final class PeerPathProbe {
                 .ifPresent(report -> report.gateways().addresses().forEach((segment, target) -> {
                     IpAddress source = own.get(segment);
                     Attachment attachment = step.settings.segments().get(segment);
-                    if (source != null && attachment != null) {
+                    // The host on a shared link responds whatever the state of its switch.
+                    boolean shared = Optional.ofNullable(
+                                    report.gateways().links().get(segment))
+                            .filter(NodeLink::shared)
+                            .isPresent();
+                    if (source != null && attachment != null && !shared) {
                         paths.add(new ProbePath(source, new NeighbourKey(attachment.interfaceName(), target)));
                     }
                 }));

@@ -99,9 +99,25 @@ public sealed interface NodeEffect {
      *
      * @param node the other node
      * @param source this node's local address in a segment
-     * @param target the other node's local address in that segment
+     * @param target the other node's local address in that segment; for an echo request, its gateway address
+     * @param echo present if the probe is an echo request to the other node's switch; otherwise it is a TCP connection
+     *     to its kernel
      */
-    record ProbePeerPath(NodeId node, IpAddress source, IpAddress target) implements NodeEffect {}
+    record ProbePeerPath(NodeId node, IpAddress source, IpAddress target, Optional<Echo> echo) implements NodeEffect {
+        /** Creates a probe by TCP. */
+        public ProbePeerPath(NodeId node, IpAddress source, IpAddress target) {
+            this(node, source, target, Optional.empty());
+        }
+
+        /**
+         * The link-layer path of an echo request.
+         *
+         * @param interfaceName this node's interface in the segment
+         * @param from its MAC address
+         * @param to the other node's MAC address
+         */
+        public record Echo(String interfaceName, MacAddress from, MacAddress to) {}
+    }
 
     /** Reads the kernel's interfaces and neighbours. Results in {@link NodeEvent.NetworkRead}. */
     record ReadNetwork() implements NodeEffect {}

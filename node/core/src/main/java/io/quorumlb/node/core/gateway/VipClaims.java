@@ -1,0 +1,79 @@
+package io.quorumlb.node.core.gateway;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.ownership.NodeLink;
+import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.ovs.packet.AddressFrame;
+import io.quorumlb.ovs.packet.VipClaim;
+import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Tells the switches of other nodes the ownership revisions of this node's VIPs. A switch that still responds for one of
+ * them with a lower revision then stops by itself, even if its controller is dead or cut off from the Raft log.
+ *
+ * <p>Claims go only to nodes whose switch may be stale, so a healthy cluster sends none. They need no quorum: a claim
+ * that is out of date has a lower revision and is ignored.
+ */
+public final class VipClaims {
+    private static final Duration PERIOD = Duration.ofMillis(500);
+
+    /** Limits claims to 500 per second; with more of them the period grows. */
+    private static final Duration SPACING = Duration.ofMillis(2);
+
+    private VipClaims() {}
+
+    public static void tick(StepContext step) {
+        if (step.now.reached(step.gateways.nextClaims())) {
+            step.datapath.verified().ifPresent(verified -> claim(step, verified));
+        }
+    }
+
+    private static void claim(StepContext step, SwitchIntent verified) {
+        int sent = 0;
+        for (Map.Entry<String, SegmentPort> segment : verified.segments().entrySet()) {
+            List<AddressFrame> claims = claims(step, segment.getKey(), segment.getValue());
+            if (!claims.isEmpty()) {
+                step.emit(new NodeEffect.SendFrames(segment.getValue().port().number(), claims));
+                sent += claims.size();
+            }
+        }
+        Duration needed = SPACING.multipliedBy(sent);
+        step.gateways = step.gateways.withNextClaims(step.now.plus(needed.compareTo(PERIOD) > 0 ? needed : PERIOD));
+    }
+
+    private static List<AddressFrame> claims(StepContext step, String name, SegmentPort segment) {
+        List<AddressFrame> claims = new ArrayList<>();
+        step.log.cluster().nodeMacs().forEach((node, links) -> {
+            NodeLink link = links.get(name);
+            if (link == null
+                    || node.equals(step.settings.self())
+                    || segment.vips().isEmpty()) {
+                return;
+            }
+            long verified = verifiedRevision(step, node);
+            segment.vips().forEach((vip, ownership) -> {
+                if (verified < ownership.revision() && segment.answers(vip)) {
+                    claims.add(new VipClaim(link.mac(), segment.port().mac(), vip, ownership.revision()));
+                }
+            });
+        });
+        return claims;
+    }
+
+    /** Returns the ownership revision up to which the node has verified its switch; 0 if its report may be outdated. */
+    private static long verifiedRevision(StepContext step, NodeId node) {
+        return Optional.ofNullable(step.gossip.peers().get(node))
+                .flatMap(PeerRecord::report)
+                .filter(_ -> !PeerPathProbe.silent(step, node))
+                .map(report -> report.gateways().vips().verifiedRevision())
+                .orElse(0L);
+    }
+}
