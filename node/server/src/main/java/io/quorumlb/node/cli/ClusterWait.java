@@ -7,12 +7,13 @@ import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.GetClusterStatusRequest;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
+import io.quorumlb.proto.v1.ListNodesRequest;
+import io.quorumlb.proto.v1.ListNodesResponse;
 import io.quorumlb.proto.v1.NodeStatus;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -20,17 +21,22 @@ import java.util.stream.Collectors;
 
 /** Waits until a started node works with all nodes that run, and names the firewall that prevents it. */
 final class ClusterWait {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(15);
     private static final int POLL_MILLIS = 500;
 
     private final FlatNode node;
     private final NodeConfiguration configuration;
     private final HostControl control;
 
+    /** The nodes of node.yaml, until the cluster has formed; then the committed ones. */
+    private final SortedMap<NodeId, Ipv4Address> nodes;
+
     ClusterWait(FlatNode node) {
         this.node = node;
         this.configuration = node.configuration();
         this.control = node.environment().control();
+        this.nodes = new TreeMap<>(configuration.nodes());
     }
 
     /** An attempt whose {@link IOException} says why it is too early. */
@@ -38,42 +44,55 @@ final class ClusterWait {
         T run() throws IOException;
     }
 
-    /** Repeats an attempt until it succeeds or the time is up. */
-    static <T> T retry(Attempt<T> attempt) throws IOException, InterruptedException {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
+    /** Repeats an attempt until it succeeds or the time is up, and prints why it takes long. */
+    <T> T retry(Attempt<T> attempt) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        Duration nextReport = REPORT_INTERVAL;
         while (true) {
             try {
                 return attempt.run();
             } catch (IOException e) {
-                if (System.nanoTime() - end > 0) {
+                Duration waited = Duration.ofNanos(System.nanoTime() - start);
+                if (waited.compareTo(TIMEOUT) > 0) {
                     throw new IOException(
                             "after %d s, %s%nThe node keeps trying; 'journalctl -u quorumlb-node' has its log. Repeat this command to check again."
                                     .formatted(TIMEOUT.toSeconds(), e.getMessage()),
                             e);
+                }
+                if (waited.compareTo(nextReport) > 0) {
+                    node.environment().out().println("waiting: " + e.getMessage());
+                    nextReport = waited.plus(REPORT_INTERVAL);
                 }
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 
-    /**
-     * Waits, and returns the nodes that do not run, with the state of their peer port.
-     *
-     * @param running the address of a node that is known to run
-     */
-    SortedMap<NodeId, Port> await(Optional<Ipv4Address> running) throws IOException, InterruptedException {
-        if (running.isPresent()) {
-            requireOpen(running.get());
-        }
-        SortedMap<NodeId, Port> absent = retry(() -> check(node.api()
-                .call(ControlServiceGrpc.getGetClusterStatusMethod(), GetClusterStatusRequest.getDefaultInstance())));
+    /** Waits, and returns the nodes that do not run, with the state of their peer port. */
+    SortedMap<NodeId, Port> await() throws IOException, InterruptedException {
+        SortedMap<NodeId, Port> absent = retry(() -> {
+            if (node.pendingSegment().isEmpty()) {
+                readMembership();
+            }
+            return check(node.api()
+                    .call(
+                            ControlServiceGrpc.getGetClusterStatusMethod(),
+                            GetClusterStatusRequest.getDefaultInstance()));
+        });
         // A node can be heard although its own firewall is closed, and it then fails at the next election.
-        for (var other : configuration.nodes().entrySet()) {
+        for (var other : nodes.entrySet()) {
             if (!absent.containsKey(other.getKey()) && !other.getKey().equals(configuration.self())) {
                 requireOpen(other.getValue());
             }
         }
         return absent;
+    }
+
+    private void readMembership() throws IOException {
+        ListNodesResponse listed =
+                node.api().call(ControlServiceGrpc.getListNodesMethod(), ListNodesRequest.getDefaultInstance());
+        nodes.clear();
+        listed.getNodesList().forEach(it -> nodes.put(new NodeId(it.getId()), Ipv4Address.parse(it.getAddress())));
     }
 
     /**
@@ -85,7 +104,7 @@ final class ClusterWait {
         SortedMap<NodeId, Port> absent = new TreeMap<>();
         for (NodeStatus other : status.getNodesList()) {
             var id = new NodeId(other.getNode());
-            Ipv4Address address = configuration.nodes().get(id);
+            Ipv4Address address = nodes.get(id);
             if (!other.getReachable() && address != null && !id.equals(configuration.self())) {
                 Port port = control.connect(address, configuration.ports().peer());
                 if (port == Port.OPEN) {
@@ -111,7 +130,8 @@ final class ClusterWait {
         return absent;
     }
 
-    private void requireOpen(Ipv4Address address) throws IOException {
+    /** Requires that this host can connect to a node that is known to run. */
+    void requireOpen(Ipv4Address address) throws IOException {
         for (int port :
                 List.of(configuration.ports().raft(), configuration.ports().peer())) {
             if (control.connect(address, port) != Port.OPEN) {
@@ -122,16 +142,15 @@ final class ClusterWait {
         }
     }
 
-    private String allow(String host) {
+    /** Returns the remedy for a closed firewall. */
+    String allow(String host) {
         return "allow TCP ports %d and %d from the other nodes in the firewall of %s"
                 .formatted(configuration.ports().raft(), configuration.ports().peer(), host);
     }
 
     /** Returns the addresses of nodes, for a message. */
-    String addresses(SortedMap<NodeId, Port> nodes) {
-        return nodes.keySet().stream()
-                .map(id -> String.valueOf(configuration.nodes().get(id)))
-                .collect(Collectors.joining(" and "));
+    String addresses(SortedMap<NodeId, Port> absent) {
+        return absent.keySet().stream().map(id -> String.valueOf(nodes.get(id))).collect(Collectors.joining(" and "));
     }
 
     /** Prints the state of the cluster, and a warning for each absent node whose firewall is closed. */
@@ -150,7 +169,7 @@ final class ClusterWait {
         }
         absent.forEach((id, port) -> {
             if (port == Port.BLOCKED) {
-                String address = String.valueOf(configuration.nodes().get(id));
+                String address = String.valueOf(nodes.get(id));
                 out.printf(
                         "warning: %s does not respond on port %d: if the host is up, %s%n",
                         address, configuration.ports().peer(), allow(address));

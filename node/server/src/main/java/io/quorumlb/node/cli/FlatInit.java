@@ -71,7 +71,7 @@ final class FlatInit {
             return ExitCode.OK;
         }
         var wait = new ClusterWait(node);
-        SortedMap<NodeId, Port> absent = wait.await(Optional.empty());
+        SortedMap<NodeId, Port> absent = wait.await();
         wait.report(absent);
         Optional<Segment> segment = node.pendingSegment();
         if (absent.isEmpty() || !authority.exists()) {

@@ -24,6 +24,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -133,48 +134,67 @@ record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unu
             return ExitCode.OK;
         }
         var wait = new ClusterWait(node);
-        var absent = wait.await(node.configuration().nodes().values().stream()
-                .filter(address -> address.toString().equals(inviter.host()))
-                .findFirst());
-        if (node.pendingSegment().isEmpty()) {
-            ensureGateways(node);
+        for (Ipv4Address address : node.configuration().nodes().values()) {
+            if (address.toString().equals(inviter.host())) {
+                wait.requireOpen(address);
+            }
         }
-        wait.report(absent);
+        if (node.pendingSegment().isEmpty()) {
+            ensureGateways(node, wait);
+        }
+        wait.report(wait.await());
         return ExitCode.OK;
     }
 
     /** Commits the unused addresses as the gateways of an added node, unless it has gateways. */
-    private void ensureGateways(FlatNode node) throws IOException, InterruptedException {
+    private void ensureGateways(FlatNode node, ClusterWait wait) throws IOException, InterruptedException {
         NodeId self = node.configuration().self();
-        LocalNode api = node.api();
-        ListSegmentsResponse listed = ClusterWait.retry(
-                () -> api.call(ControlServiceGrpc.getListSegmentsMethod(), ListSegmentsRequest.getDefaultInstance()));
-        for (io.quorumlb.proto.v1.Segment stored : listed.getSegmentsList()) {
-            Segment segment = ModelCodec.fromWire(stored);
-            if (!segment.contains(node.configuration().address())) {
-                continue;
-            }
-            if (segment.gateways(self).isEmpty()) {
-                requireUnused(link(node.configuration().address(), segment), segment);
-                var changed = stored.toBuilder();
-                unused.forEach(address -> changed.addGateways(
-                        Gateway.newBuilder().setNode(self.value()).setAddress(address.toString())));
-                var request = ApplyRequest.newBuilder()
-                        .setSite(Site.newBuilder().addSegments(changed))
-                        .setOptions(WriteOptions.newBuilder().setExpectedRevision(listed.getRevision()));
-                try {
-                    var _ = api.call(ControlServiceGrpc.getApplyMethod(), request.build());
-                } catch (IOException e) {
-                    throw new IOException(
-                            "node %s runs, but cannot use %s: %s; repeat this command"
-                                    .formatted(self, unused, e.getMessage()),
-                            e);
-                }
-            } else if (!segment.gateways(self).containsAll(unused)) {
+        Segment segment =
+                ModelCodec.fromWire(wait.retry(() -> ownSegment(node, wait)).getSegments(0));
+        if (!segment.gateways(self).isEmpty()) {
+            if (!segment.gateways(self).containsAll(unused)) {
                 environment
                         .out()
                         .printf("warning: --unused is ignored; node %s has %s%n", self, segment.gateways(self));
             }
+            return;
+        }
+        requireUnused(link(node.configuration().address(), segment), segment);
+        // The admission of a node causes an election, which can fail a write or hide its outcome.
+        var _ = wait.retry(() -> {
+            ListSegmentsResponse listed = ownSegment(node, wait);
+            var changed = listed.getSegments(0).toBuilder();
+            if (changed.getGatewaysList().stream()
+                    .noneMatch(gateway -> gateway.getNode().equals(self.value()))) {
+                unused.forEach(address -> changed.addGateways(
+                        Gateway.newBuilder().setNode(self.value()).setAddress(address.toString())));
+            }
+            return node.api()
+                    .call(
+                            ControlServiceGrpc.getApplyMethod(),
+                            ApplyRequest.newBuilder()
+                                    .setSite(Site.newBuilder().addSegments(changed))
+                                    .setOptions(WriteOptions.newBuilder().setExpectedRevision(listed.getRevision()))
+                                    .build());
+        });
+    }
+
+    /** Reads the segment of the node's shared link. */
+    private static ListSegmentsResponse ownSegment(FlatNode node, ClusterWait wait) throws IOException {
+        NodeConfiguration configuration = node.configuration();
+        String name = configuration.segments().entrySet().stream()
+                .filter(segment ->
+                        segment.getValue().equals(configuration.uplink().attachment()))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElseThrow();
+        try {
+            return node.api()
+                    .call(
+                            ControlServiceGrpc.getListSegmentsMethod(),
+                            ListSegmentsRequest.newBuilder().setName(name).build());
+        } catch (IOException e) {
+            throw new IOException("%s; if that lasts, %s".formatted(e.getMessage(), wait.allow("this host")), e);
         }
     }
 }

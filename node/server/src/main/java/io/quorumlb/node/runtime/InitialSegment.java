@@ -4,9 +4,14 @@ import com.google.protobuf.util.JsonFormat;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.log.ReplicatedLog;
+import io.quorumlb.consensus.machine.AuditInfo;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.Origin;
 import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.model.Caller;
+import io.quorumlb.consensus.model.RequestId;
+import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.disk.DurableFiles;
@@ -17,6 +22,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -73,7 +80,12 @@ public final class InitialSegment implements AutoCloseable {
                 NodeState current = state.get();
                 boolean leads = current.leadership() instanceof Leadership.Leading
                         && current.log().caughtUp();
-                if (step(data, segment.get(), current.cluster(), leads, log::propose)) {
+                if (step(
+                        data,
+                        segment.get(),
+                        current.cluster(),
+                        leads,
+                        command -> log.propose(attributed(command, current)))) {
                     return;
                 }
                 TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
@@ -83,6 +95,24 @@ public final class InitialSegment implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Adds the time and the author that the history and the audit log show. */
+    private static Command attributed(Command command, NodeState state) {
+        var author = new AuditInfo(
+                new Caller("lbnode init", Role.ADMIN, ""),
+                "CreateSegment",
+                "",
+                state.settings().self());
+        return new Command.Requested(
+                new Origin(
+                        new RequestId(UUID.randomUUID().toString()),
+                        FILE,
+                        System.currentTimeMillis(),
+                        OptionalLong.empty(),
+                        OptionalLong.empty(),
+                        Optional.of(author)),
+                command);
     }
 
     /** Proposes the segment if that is this node's turn. Returns true when nothing is left to do. */
