@@ -18,6 +18,7 @@ declare namespace Api {
     portLast: number;
     allPorts: boolean;
     pool: string;
+    maxNewConnectionsPerSecond: number;
     labels: Record<string, string>;
   }
   interface Service {
@@ -28,6 +29,8 @@ declare namespace Api {
     nodes: number;
     reasons: string[];
     sinceMillis: string;
+    forwarding: string;
+    vipOwner: string;
   }
   interface Services {
     services: Service[];
@@ -65,10 +68,20 @@ declare namespace Api {
     | { reachable: true; heard: true; report: NodeReport }
     | { reachable: false; heard: boolean; report?: NodeReport }
   );
+  interface Vip {
+    address: string;
+    segment: string;
+    owner: string;
+    state: string;
+    reason: string;
+    listeners: string[];
+    conflicts: string[];
+  }
   interface ClusterStatus {
     clusterId: string;
     nodes: NodeStatus[];
     pools: PoolStatus[];
+    vips: Vip[];
     revision: string;
   }
 
@@ -132,6 +145,7 @@ declare namespace Api {
     service?: { node: string; inService: boolean; reason: string };
     maintenance?: { node: string; maintenance?: NodeMaintenance };
     gateway?: { home: string; owner: string };
+    vip?: { address: string; owner: string };
     slotFunction?: string;
     featureLevel?: number;
     node?: { kind: string; node: { id: string } };

@@ -72,6 +72,7 @@ import io.quorumlb.lbctl.pool.PoolDelete;
 import io.quorumlb.lbctl.pool.PoolDiff;
 import io.quorumlb.lbctl.pool.PoolGuardsCommand;
 import io.quorumlb.lbctl.pool.PoolHistory;
+import io.quorumlb.lbctl.pool.PoolMemberSetup;
 import io.quorumlb.lbctl.pool.PoolMinEligible;
 import io.quorumlb.lbctl.pool.PoolOverride;
 import io.quorumlb.lbctl.pool.PoolPlan;
@@ -85,8 +86,15 @@ import io.quorumlb.lbctl.segment.SegmentCreate;
 import io.quorumlb.lbctl.segment.SegmentDelete;
 import io.quorumlb.lbctl.segment.SegmentSet;
 import io.quorumlb.lbctl.segment.SegmentType;
+import io.quorumlb.lbctl.service.ServiceCreate;
+import io.quorumlb.lbctl.service.ServiceDelete;
+import io.quorumlb.lbctl.service.ServiceList;
+import io.quorumlb.lbctl.service.ServiceShow;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.lbctl.simulate.MaglevSimulate;
+import io.quorumlb.lbctl.vip.VipList;
+import io.quorumlb.lbctl.vip.VipMoveCommand;
+import io.quorumlb.lbctl.vip.VipRebalance;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -153,6 +161,9 @@ final class CommandTree {
                     new Noun("neigh", "Inspect ARP/ND neighbours.", CommandTree::neigh)),
             new Section(
                     "Load balancing",
+                    new Noun(
+                            "service", "Manage services (a listener with its pool and members).", CommandTree::service),
+                    new Noun("vip", "Inspect and move the VIPs that nodes own.", CommandTree::vip),
                     new Noun("lb", "Manage load balancers (named groups of VIPs).", CommandTree::lb),
                     new Noun("listener", "Manage listeners (VIP, protocol and port).", CommandTree::listener),
                     new Noun("pool", "Manage pools and their slot tables.", CommandTree::pool),
@@ -192,6 +203,21 @@ final class CommandTree {
         return List.of(new Verb("list", NeighbourList::new));
     }
 
+    private static List<Verb> service() {
+        return List.of(
+                new Verb("list", ServiceList::new),
+                new Verb("show", ServiceShow::new),
+                new Verb("create", ServiceCreate::new),
+                new Verb("delete", ServiceDelete::new));
+    }
+
+    private static List<Verb> vip() {
+        return List.of(
+                new Verb("list", VipList::new),
+                new Verb("move", VipMoveCommand::new),
+                new Verb("rebalance", VipRebalance::new));
+    }
+
     private static List<Verb> lb() {
         return List.of(
                 new Verb("list", new LoadBalancerType()::listCommand),
@@ -229,7 +255,8 @@ final class CommandTree {
                 new Verb("diff", PoolDiff::new),
                 new Verb("rollback", PoolRollback::new),
                 new Verb("compact", PoolCompact::new),
-                new Verb("upgrade", PoolUpgrade::new));
+                new Verb("upgrade", PoolUpgrade::new),
+                new Verb("member-setup", PoolMemberSetup::new));
     }
 
     private static List<Verb> member() {

@@ -35,6 +35,8 @@ final class Lbctl {
                 .footer(
                         "# Check every service",
                         "lbctl status",
+                        "# Balance a VIP over two servers",
+                        "lbctl service create web 192.0.2.50:80 192.0.2.21:8080 192.0.2.22:8080",
                         "# Take a member out of service",
                         "lbctl member drain web/be1",
                         "# Preview a manifest, then apply it",

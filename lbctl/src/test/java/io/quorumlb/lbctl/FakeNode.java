@@ -11,6 +11,8 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.quorumlb.net.Ipv4Address;
@@ -21,6 +23,8 @@ import io.quorumlb.node.json.HostNames;
 import io.quorumlb.node.json.JsonGateway;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.ListGuardHoldsResponse;
+import io.quorumlb.proto.v1.ListPoolsRequest;
+import io.quorumlb.proto.v1.ListPoolsResponse;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -61,7 +65,7 @@ final class FakeNode implements AutoCloseable {
 
         record Late(Duration after, Message message) implements Answer {}
 
-        record Failure(Status status) implements Answer {}
+        record Failure(StatusRuntimeException error) implements Answer {}
 
         record Silence() implements Answer {}
 
@@ -124,6 +128,12 @@ final class FakeNode implements AutoCloseable {
             observer.onCompleted();
             return;
         }
+        if (request instanceof ListPoolsRequest && !answers.containsKey(method)) {
+            // Follows the creation of a member or listener, to look for a direct pool.
+            observer.onNext(ListPoolsResponse.getDefaultInstance());
+            observer.onCompleted();
+            return;
+        }
         note(request);
         switch (next(method)) {
             case Answer.Response(var message) -> {
@@ -137,7 +147,7 @@ final class FakeNode implements AutoCloseable {
                             observer.onNext(message);
                             observer.onCompleted();
                         });
-            case Answer.Failure(var status) -> observer.onError(status.asRuntimeException());
+            case Answer.Failure(var error) -> observer.onError(error);
             case Answer.Silence() -> {}
             case Answer.Crash() -> server.close();
         }
@@ -163,7 +173,9 @@ final class FakeNode implements AutoCloseable {
     private Answer next(String method) {
         Deque<Answer> queue = answers.getOrDefault(method, new ArrayDeque<>());
         if (queue.isEmpty()) {
-            return new Answer.Failure(Status.INTERNAL.withDescription("no answer prepared for " + method));
+            return new Answer.Failure(Status.INTERNAL
+                    .withDescription("no answer prepared for " + method)
+                    .asRuntimeException());
         }
         return queue.size() > 1 ? queue.removeFirst() : queue.getFirst();
     }
@@ -188,7 +200,12 @@ final class FakeNode implements AutoCloseable {
     }
 
     FakeNode fails(String method, Status status) {
-        return prepare(method, new Answer.Failure(status));
+        return prepare(method, new Answer.Failure(status.asRuntimeException()));
+    }
+
+    /** Fails with error details. */
+    FakeNode fails(String method, com.google.rpc.Status status) {
+        return prepare(method, new Answer.Failure(StatusProto.toStatusRuntimeException(status)));
     }
 
     FakeNode neverAnswers(String method) {

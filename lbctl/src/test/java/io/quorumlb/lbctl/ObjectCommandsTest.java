@@ -12,7 +12,6 @@ import io.quorumlb.client.manifest.ManifestException;
 import io.quorumlb.client.manifest.ManifestReader;
 import io.quorumlb.client.manifest.ManifestWriter;
 import io.quorumlb.lbctl.run.ExitCode;
-import io.quorumlb.lbctl.segment.SegmentCreate;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ChangeVerb;
@@ -239,8 +238,12 @@ class ObjectCommandsTest {
                                 .addSegments(Segment.newBuilder()
                                         .setName("p2")
                                         .setPrefix("10.20.0.0/24")
-                                        .addGateways(SegmentCreate.parseGateway("n1=10.20.0.251"))
-                                        .addGateways(SegmentCreate.parseGateway("n2=10.20.0.252")))
+                                        .addGateways(Gateway.newBuilder()
+                                                .setNode("n1")
+                                                .setAddress("10.20.0.251"))
+                                        .addGateways(Gateway.newBuilder()
+                                                .setNode("n2")
+                                                .setAddress("10.20.0.252")))
                                 .build(),
                         """
                         site { segments { name: "p2" prefix: "10.20.0.0/24" gateways { node: "n1" address: "10.20.0.250" }

@@ -9,6 +9,7 @@ import com.google.protobuf.TextFormat;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.proto.v1.ListVipsResponse;
 import io.quorumlb.proto.v1.UpgradePoolResponse;
 import io.quorumlb.proto.v1.WaitForGenerationResponse;
 import io.quorumlb.testing.Repository;
@@ -82,6 +83,28 @@ class TableWidthTest {
                         "GetClusterStatus",
                         Samples.troubled().toBuilder(),
                         "leaderless_millis: 720000"),
+                sample("service list", "ListServices", ServiceSamples.well().toBuilder(), """
+                        services { listener { name: 'web-http' vip: '10.99.0.11' protocol: PROTOCOL_TCP port: 80 }
+                                   state: SERVICE_STATE_DEGRADED forwarding: FORWARDING_SOURCE_NAT
+                                   vip_owned: true vip_owner: 'n1' }"""),
+                sample("vip list", "ListVips", ListVipsResponse.newBuilder(), """
+                        vips { address: '10.20.0.50' segment: 'p2' owner: 'n1' state: VIP_STATE_UNANSWERED
+                               listeners: ['web-http', 'web', 'web1', 'web2'] revision: 1798000000 }"""),
+                sample(
+                        "pool list",
+                        "ListPools",
+                        ObjectSamples.pools().toBuilder(),
+                        "pools { name: 'web2' forwarding: FORWARDING_SOURCE_NAT }"),
+                sample(
+                        "listener list",
+                        "ListListeners",
+                        ObjectSamples.listeners().toBuilder(),
+                        "listeners { name: 'web2' max_new_connections_per_second: 1000000 }"),
+                sample(
+                        "segment list",
+                        "ListSegments",
+                        ObjectSamples.segments().toBuilder(),
+                        "segments { name: 'p4' prefix: '10.40.0.0/24' router: '10.40.0.1' }"),
                 sample("pool show web", "ListPools", ObjectSamples.pools().toBuilder(), ""),
                 sample("pool guards database", "ListPools", ObjectSamples.pools().toBuilder(), ""),
                 sample("pool wait web", "WaitForGeneration", WaitForGenerationResponse.newBuilder(), """

@@ -12,6 +12,7 @@ import io.quorumlb.proto.v1.PacketWay;
 import io.quorumlb.proto.v1.SlotSource;
 import io.quorumlb.proto.v1.TracePacketRequest;
 import io.quorumlb.proto.v1.TracePacketResponse;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -62,12 +63,39 @@ public final class Trace implements SessionCommand {
                 .wideOnly("GENERATION", "SEGMENT", "DROPPED");
         response.getTracesList().forEach(trace -> addRow(trace, table));
         page.table(table);
+        showContext(response, page);
         response.getTracesList().stream()
                 .filter(trace -> !trace.hasFound())
                 .forEach(trace -> page.line(new Cell(
                         "node %s could not query its switch: %s".formatted(trace.getNode(), trace.getTrouble()),
                         Cell.Tone.WARNING)));
         response.getDisagreementsList().forEach(message -> page.line(new Cell("DISAGREE " + message, Cell.Tone.BAD)));
+    }
+
+    /** Prints the VIP's owner and the pool's mode, once for all nodes that agree. */
+    private static void showContext(TracePacketResponse response, Page page) {
+        response.getTracesList().stream()
+                .map(NodeTrace::getVipOwner)
+                .filter(owner -> !owner.isEmpty())
+                .distinct()
+                .forEach(owner -> page.line(
+                        "%s owns the VIP and receives the packet; the other rows apply after a move".formatted(owner)));
+        response.getTracesList().stream()
+                .map(Trace::describeForwarding)
+                .flatMap(Optional::stream)
+                .distinct()
+                .forEach(page::line);
+    }
+
+    private static Optional<String> describeForwarding(NodeTrace trace) {
+        return switch (trace.getForwarding()) {
+            case FORWARDING_SOURCE_NAT ->
+                Optional.of("forwarding source-nat: the member sees a source address of the forwarding node"
+                        + (trace.getRouter().isEmpty() ? "" : ", and MAC is that of router " + trace.getRouter()));
+            case FORWARDING_DIRECT ->
+                Optional.of("forwarding direct: addresses and ports are unchanged, and the reply bypasses the nodes");
+            case FORWARDING_NAT, FORWARDING_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
+        };
     }
 
     private static void addRow(NodeTrace trace, Table table) {

@@ -1,9 +1,9 @@
 package io.quorumlb.lbctl.cluster;
 
+import io.quorumlb.lbctl.option.HostPort;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
-import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.TracedPacket;
 
 /** Parses the arguments of {@code lbctl trace}. */
@@ -17,9 +17,6 @@ final class TraceArguments {
 
     private TraceArguments() {}
 
-    /** An address and a port; the port is 0 if omitted. */
-    private record AddressPort(IpAddress address, int port) {}
-
     /**
      * Returns the packet to trace.
      *
@@ -30,8 +27,8 @@ final class TraceArguments {
      */
     static TracedPacket parse(String protocol, String client, String vip) {
         int number = protocol(protocol);
-        AddressPort from = parseAddressPort("CLIENT", client, number);
-        AddressPort to = parseAddressPort("VIP", vip, number);
+        HostPort from = parseAddressPort("CLIENT", client, number);
+        HostPort to = parseAddressPort("VIP", vip, number);
         if (from.address().family() != to.address().family()) {
             throw usageError("%s and %s must have the same address family".formatted(from.address(), to.address()));
         }
@@ -57,8 +54,8 @@ final class TraceArguments {
         return number;
     }
 
-    private static AddressPort parseAddressPort(String label, String text, int protocol) {
-        AddressPort parsed = parseAddressPort(label, text);
+    private static HostPort parseAddressPort(String label, String text, int protocol) {
+        HostPort parsed = HostPort.parse(label, text);
         boolean hasPorts = protocol == TCP || protocol == UDP || protocol == SCTP;
         if (hasPorts && parsed.port() == 0) {
             throw usageError("%s: '%s' must include a port, 1..%d, as in 10.40.0.9:12345 or [fd00:40::9]:12345"
@@ -69,39 +66,6 @@ final class TraceArguments {
                     "%s: '%s' must not include a port: protocol %d has no ports".formatted(label, text, protocol));
         }
         return parsed;
-    }
-
-    private static AddressPort parseAddressPort(String label, String text) {
-        int close = text.indexOf(']');
-        if (text.startsWith("[") && close > 0) {
-            String rest = text.substring(close + 1);
-            if (!rest.isEmpty() && !rest.startsWith(":")) {
-                throw usageError("%s: '%s' must be ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT".formatted(label, text));
-            }
-            return new AddressPort(
-                    address(label, text.substring(1, close)), rest.isEmpty() ? 0 : port(label, rest.substring(1)));
-        }
-        int colon = text.indexOf(':');
-        boolean hasPort = colon >= 0 && colon == text.lastIndexOf(':');
-        return hasPort
-                ? new AddressPort(address(label, text.substring(0, colon)), port(label, text.substring(colon + 1)))
-                : new AddressPort(address(label, text), 0);
-    }
-
-    private static IpAddress address(String label, String text) {
-        try {
-            return IpAddress.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw usageError("%s: %s".formatted(label, e.getMessage()));
-        }
-    }
-
-    private static int port(String label, String text) {
-        int port = number(text, PORT_MAX);
-        if (port == NONE) {
-            throw usageError("%s: the port must be 1..%d, got '%s'".formatted(label, PORT_MAX, text));
-        }
-        return port;
     }
 
     /** Parses a number from 1 to {@code max}; returns {@link #NONE} for any other text. */

@@ -15,8 +15,8 @@ import picocli.CommandLine.Parameters;
 /** Updates a listener in one revision. */
 @Command(
         description =
-                "Update a listener. Sets the pool, hash fields, affinity, when-empty policy and labels in one revision."
-                        + " Omitted options keep their current values.",
+                "Update a listener. Sets the pool, hash fields, affinity, connection rate, when-empty policy and labels"
+                        + " in one revision. Omitted options keep their current values.",
         footer = {"# Switch a listener to another pool", "lbctl listener set web-http --pool web-green"})
 public final class ListenerSet implements SessionCommand {
     @Parameters(paramLabel = "LISTENER", description = "Listener name.")

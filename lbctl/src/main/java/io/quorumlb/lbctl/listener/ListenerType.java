@@ -48,7 +48,8 @@ public final class ListenerType extends ObjectType<ListListenersResponse, Listen
                 ">MEMBER-PORT",
                 "POOL",
                 "HASH",
-                "WHEN-EMPTY");
+                "WHEN-EMPTY",
+                ">RATE");
         objects.forEach(listener -> table.row(
                 listener.getId(),
                 listener.getLabelsMap(),
@@ -62,8 +63,16 @@ public final class ListenerType extends ObjectType<ListListenersResponse, Listen
                 Cell.of(memberPort(listener)),
                 Cell.of(listener.getPool()),
                 Cell.of(hash(listener.getHashValue())),
-                Cell.of(EmptyPolicyText.format(listener))));
+                Cell.of(EmptyPolicyText.format(listener)),
+                Cell.of(rate(listener))));
+        if (objects.stream().allMatch(listener -> rate(listener).isEmpty())) {
+            table.table().wideOnly("RATE");
+        }
         return table.table().wideOnly("LOAD BALANCER", "MEMBER-PORT", "HASH");
+    }
+
+    private static String rate(Listener listener) {
+        return listener.getMaxNewConnectionsPerSecond() == 0 ? "" : listener.getMaxNewConnectionsPerSecond() + "/s";
     }
 
     private static String ports(Listener listener) {

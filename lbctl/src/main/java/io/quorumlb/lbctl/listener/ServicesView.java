@@ -3,13 +3,13 @@ package io.quorumlb.lbctl.listener;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.output.EnumNames;
+import io.quorumlb.lbctl.output.ForwardingText;
+import io.quorumlb.lbctl.output.ListenerText;
 import io.quorumlb.lbctl.output.MaintenanceText;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.output.View;
 import io.quorumlb.proto.v1.ListServicesResponse;
-import io.quorumlb.proto.v1.Listener;
-import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
 import java.time.Duration;
@@ -21,31 +21,40 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Shows one row per service, then the reasons for any degradation, then the convergence verdict. */
-final class ServicesView implements View<ListServicesResponse> {
+public final class ServicesView implements View<ListServicesResponse> {
     private static final int NAMES_MAX = 2;
 
     @Override
     public void show(ListServicesResponse response, Page page) {
         if (response.getServicesCount() == 0) {
-            page.line("no listeners; create one with 'lbctl listener create'");
+            page.line("no services; create one with 'lbctl service create'");
         } else {
-            // The address comes last, because an IPv6 address would push later columns beyond 80 characters.
-            Table table = new Table("SERVICE", "STATE", ">MEMBERS", ">NODES", ">IN/S", ">SINCE", "ADDRESS");
-            response.getServicesList()
-                    .forEach(service -> table.row(
-                            Cell.of(service.getListener().getName()),
-                            state(service.getState()),
-                            Cell.of(service.getServing() + "/" + service.getWanted()),
-                            Cell.of(service.getNodes() + "/" + response.getNodes()),
-                            Cell.of(rate(service.getPacketsPerSecond())),
-                            Cell.of(since(service.getSinceMillis())),
-                            Cell.of(address(service.getListener()))));
-            page.table(table);
+            page.table(table(response));
         }
         showReasons(response, page);
         MaintenanceText.show(response.getMaintenanceList(), page);
         page.blankLine()
                 .line(new Cell(response.getVerdict(), response.getConverged() ? Cell.Tone.GOOD : Cell.Tone.WARNING));
+    }
+
+    private static Table table(ListServicesResponse response) {
+        // The address comes last, because an IPv6 address would push later columns beyond 80 characters.
+        Table table = new Table(
+                "SERVICE", "STATE", ">MEMBERS", ">NODES", ">IN/S", ">SINCE", "FORWARDING", "OWNER", "ADDRESS");
+        List<ServiceStatus> services = response.getServicesList();
+        services.forEach(service -> table.row(
+                Cell.of(service.getListener().getName()),
+                state(service.getState()),
+                Cell.of(service.getServing() + "/" + service.getWanted()),
+                Cell.of(service.getNodes() + "/" + response.getNodes()),
+                Cell.of(rate(service.getPacketsPerSecond())),
+                Cell.of(since(service.getSinceMillis())),
+                Cell.of(ForwardingText.name(service.getForwardingValue())),
+                Cell.of(service.getVipOwned() ? service.getVipOwner() : "(BGP)"),
+                Cell.of(ListenerText.address(service.getListener()))));
+        boolean natOverBgp = services.stream()
+                .allMatch(service -> ForwardingText.isNat(service.getForwardingValue()) && !service.getVipOwned());
+        return natOverBgp ? table.wideOnly("FORWARDING", "OWNER") : table.wideOnly("NODES", "SINCE");
     }
 
     /** Prints each reason once, because a failed member affects every listener of its pool. */
@@ -71,7 +80,8 @@ final class ServicesView implements View<ListServicesResponse> {
         return services.size() > NAMES_MAX ? "%s and %d more".formatted(first, services.size() - NAMES_MAX) : first;
     }
 
-    private static Cell state(ServiceState state) {
+    /** Returns the name of a state, styled by its severity. */
+    public static Cell state(ServiceState state) {
         Cell.Tone tone = switch (state) {
             case SERVICE_STATE_SERVING -> Cell.Tone.GOOD;
             case SERVICE_STATE_DEGRADED -> Cell.Tone.WARNING;
@@ -93,17 +103,5 @@ final class ServicesView implements View<ListServicesResponse> {
 
     private static String since(long millis) {
         return millis == 0 ? "" : DurationText.of(Duration.ofMillis(Math.max(0, System.currentTimeMillis() - millis)));
-    }
-
-    /** Returns for example {@code tcp 10.99.0.10:80}. */
-    private static String address(Listener listener) {
-        String vip = listener.getVip().indexOf(':') < 0 ? listener.getVip() : "[" + listener.getVip() + "]";
-        boolean all = listener.getProtocol() == Protocol.PROTOCOL_ANY || listener.getAllPorts();
-        String last = listener.getPortLast() == 0 ? "" : "-" + listener.getPortLast();
-        return "%s %s%s"
-                .formatted(
-                        EnumNames.lower(Protocol.class, listener.getProtocolValue()),
-                        vip,
-                        all ? "" : ":" + listener.getPort() + last);
     }
 }

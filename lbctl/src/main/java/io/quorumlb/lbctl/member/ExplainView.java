@@ -3,7 +3,9 @@ package io.quorumlb.lbctl.member;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.output.EnumNames;
+import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.output.MonitorText;
+import io.quorumlb.lbctl.output.NameList;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.TimersText;
 import io.quorumlb.lbctl.output.View;
@@ -37,6 +39,12 @@ final class ExplainView implements View<ExplainMemberResponse> {
                                 response.getGeneration()),
                 response.getEffectiveWeight() > 0 ? Cell.Tone.GOOD : Cell.Tone.BAD));
         page.line("reason: " + response.getRulingDetail());
+        if (!ForwardingText.isNat(response.getForwardingValue())) {
+            page.line("forwarding: %s%s"
+                    .formatted(
+                            ForwardingText.name(response.getForwardingValue()),
+                            response.getRouter().isEmpty() ? "" : ", through router " + response.getRouter()));
+        }
         TimersText.describe(response.getTimers()).forEach(phrase -> page.line(new Cell(phrase, Cell.Tone.WARNING)));
         page.line("votes: %d up, %d down, %d missing or older than %s; a majority is %d"
                 .formatted(
@@ -65,16 +73,22 @@ final class ExplainView implements View<ExplainMemberResponse> {
         if (response.hasMonitor()) {
             page.line(describeProbe(response));
         }
+        if (response.getProbedVipsCount() > 0 && response.getVotesDown() > 0) {
+            page.line(ForwardingText.setupHint(member.getPool()));
+        }
         response.getObserversList().forEach(observer -> showObserver(response, observer, page));
         page.blankLine().line("reported by %s".formatted(response.getAnsweredBy()));
     }
 
     private static String describeProbe(ExplainMemberResponse response) {
         HealthMonitor monitor = response.getMonitor();
-        String check = MonitorText.of(monitor.toBuilder().clearPort().build());
+        String check =
+                MonitorText.of(monitor.toBuilder().clearPort().clearAddress().build());
         return "health check: %s, %s%s, interval %s, timeout %s"
                 .formatted(
-                        response.getProbedAddress(),
+                        response.getProbedVipsCount() == 0
+                                ? response.getProbedAddress()
+                                : NameList.of(response.getProbedVipsList()) + " at the member's MAC address",
                         EnumNames.lower(MonitorType.class, monitor.getTypeValue()),
                         check.isEmpty() ? "" : " " + check,
                         DurationText.exact(Integer.toUnsignedLong(monitor.getIntervalMillis())),

@@ -1,6 +1,9 @@
 package io.quorumlb.lbctl.member;
 
+import io.quorumlb.lbctl.object.MemberSetupHint;
+import io.quorumlb.lbctl.object.SegmentFinder;
 import io.quorumlb.lbctl.option.CountConverter;
+import io.quorumlb.lbctl.option.HostPort;
 import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.LabelOptions;
 import io.quorumlb.lbctl.option.MemberPath;
@@ -8,6 +11,7 @@ import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.CreateMemberRequest;
 import io.quorumlb.proto.v1.CreateMemberResponse;
@@ -24,7 +28,7 @@ import picocli.CommandLine.Parameters;
         description = "Add a member to a pool.",
         footer = {
             "# Add a member and wait until it receives traffic",
-            "lbctl member create be5 10.20.0.6:8080 --pool web --segment rack1 --wait serving"
+            "lbctl member create be5 10.20.0.6:8080 --pool web --wait serving"
         })
 public final class MemberCreate implements SessionCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Member name, unique within the pool.")
@@ -33,7 +37,7 @@ public final class MemberCreate implements SessionCommand {
     @Parameters(
             index = "1",
             paramLabel = "ADDRESS:PORT",
-            description = "Address and port, unique in the cluster, for example 10.20.0.2:8080 or [fd00:20::2]:8080.")
+            description = "Address and port, for example 10.20.0.2:8080 or [fd00:20::2]:8080.")
     private String address = "";
 
     @Option(names = "--pool", paramLabel = "POOL", required = true, description = "Pool to add the member to.")
@@ -42,9 +46,9 @@ public final class MemberCreate implements SessionCommand {
     @Option(
             names = "--segment",
             paramLabel = "SEGMENT",
-            required = true,
-            description = "Segment that contains the address.")
-    private String segment = "";
+            description = "Segment of the member. Default: the segment that contains the address, or else the one"
+                    + " with a router.")
+    private Optional<String> segment = Optional.empty();
 
     @Option(
             names = "--weight",
@@ -64,17 +68,17 @@ public final class MemberCreate implements SessionCommand {
 
     @Override
     public ExitCode run(Session session) {
+        WaitLevel level = wait.level(WaitLevel.COMMITTED);
         Member.Builder member = Member.newBuilder()
                 .setName(name)
                 .setAddress(address)
                 .setPool(pool)
-                .setSegment(segment)
+                .setSegment(segment.orElseGet(() -> findSegment(session)))
                 .setStaticMac(mac)
                 .setAdmin(AdminState.ADMIN_STATE_ENABLED)
                 .putAllLabels(labels.labels());
         weight.ifPresent(member::setWeight);
         var request = CreateMemberRequest.newBuilder().setMember(member).build();
-        WaitLevel level = wait.level(WaitLevel.COMMITTED);
         ExitCode written = session.writeAndWait(
                 level,
                 stub -> stub.createMember(request),
@@ -83,8 +87,14 @@ public final class MemberCreate implements SessionCommand {
                 "member " + name + " created",
                 (response, page) -> page.line("member %s created with id %d, revision %d"
                         .formatted(name, response.getId(), response.getRevision())));
+        MemberSetupHint.reportIfDirect(session, pool);
         return level == WaitLevel.SERVING && written == ExitCode.SUCCESS
                 ? session.awaitServing(List.of(new MemberPath(pool, name)))
                 : written;
+    }
+
+    private String findSegment(Session session) {
+        IpAddress member = HostPort.parse("ADDRESS:PORT", address).address();
+        return SegmentFinder.read(session).find(member, Optional.empty());
     }
 }

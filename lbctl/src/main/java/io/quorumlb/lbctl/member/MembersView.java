@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** The member table, with a health summary. The wide form has each observer's latest observation and its age. */
-final class MembersView implements View<ListMembersResponse> {
+public final class MembersView implements View<ListMembersResponse> {
     @Override
     public void show(ListMembersResponse response, Page page) {
         var table = new ObjectTable(

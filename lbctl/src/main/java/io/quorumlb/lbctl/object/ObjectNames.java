@@ -3,21 +3,14 @@ package io.quorumlb.lbctl.object;
 import io.quorumlb.lbctl.session.PagedList;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.proto.v1.GetClusterStatusRequest;
-import io.quorumlb.proto.v1.ListListenersRequest;
-import io.quorumlb.proto.v1.ListListenersResponse;
 import io.quorumlb.proto.v1.ListLoadBalancersRequest;
 import io.quorumlb.proto.v1.ListLoadBalancersResponse;
-import io.quorumlb.proto.v1.ListMembersRequest;
-import io.quorumlb.proto.v1.ListMembersResponse;
-import io.quorumlb.proto.v1.ListPoolsRequest;
-import io.quorumlb.proto.v1.ListPoolsResponse;
-import io.quorumlb.proto.v1.ListSegmentsRequest;
-import io.quorumlb.proto.v1.ListSegmentsResponse;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.LoadBalancer;
 import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Segment;
+import io.quorumlb.proto.v1.Vip;
 import java.util.List;
 import java.util.function.Function;
 
@@ -39,9 +32,11 @@ public final class ObjectNames {
                 typed.indexOf('/') > 0
                         ? members(session, typed.substring(0, typed.indexOf('/')))
                         : names(pools(session), pool -> pool + "/");
-            case "LISTENER" -> listeners(session);
+            case "LISTENER", "SERVICE" ->
+                names(session.read(ObjectPages.listeners()).getListenersList(), Listener::getName);
+            case "OWNED-VIP" -> names(session.read(ObjectPages.vips("")).getVipsList(), Vip::getAddress);
             case "LB" -> loadBalancers(session);
-            case "SEGMENT" -> segments(session);
+            case "SEGMENT" -> names(session.read(ObjectPages.segments()).getSegmentsList(), Segment::getName);
             // Not ListNodes: a dev cluster has no membership to list.
             case "NODE" ->
                 names(
@@ -54,29 +49,13 @@ public final class ObjectNames {
     }
 
     private static List<String> members(Session session, String pool) {
-        var request = ListMembersRequest.newBuilder().setPool(pool);
-        var pages = PagedList.of(
-                (stub, token) -> stub.listMembers(request.setPageToken(token).build()),
-                ListMembersResponse::getNextPageToken);
         return names(
-                session.read(pages).getMembersList(),
+                session.read(ObjectPages.members(pool)).getMembersList(),
                 status -> pool + "/" + status.getMember().getName());
     }
 
     private static List<String> pools(Session session) {
-        var request = ListPoolsRequest.newBuilder();
-        var pages = PagedList.of(
-                (stub, token) -> stub.listPools(request.setPageToken(token).build()),
-                ListPoolsResponse::getNextPageToken);
-        return names(session.read(pages).getPoolsList(), Pool::getName);
-    }
-
-    private static List<String> listeners(Session session) {
-        var request = ListListenersRequest.newBuilder();
-        var pages = PagedList.of(
-                (stub, token) -> stub.listListeners(request.setPageToken(token).build()),
-                ListListenersResponse::getNextPageToken);
-        return names(session.read(pages).getListenersList(), Listener::getName);
+        return names(session.read(ObjectPages.pools()).getPoolsList(), Pool::getName);
     }
 
     private static List<String> loadBalancers(Session session) {
@@ -86,14 +65,6 @@ public final class ObjectNames {
                         stub.listLoadBalancers(request.setPageToken(token).build()),
                 ListLoadBalancersResponse::getNextPageToken);
         return names(session.read(pages).getLoadBalancersList(), LoadBalancer::getName);
-    }
-
-    private static List<String> segments(Session session) {
-        var request = ListSegmentsRequest.newBuilder();
-        var pages = PagedList.of(
-                (stub, token) -> stub.listSegments(request.setPageToken(token).build()),
-                ListSegmentsResponse::getNextPageToken);
-        return names(session.read(pages).getSegmentsList(), Segment::getName);
     }
 
     private static <T> List<String> names(List<T> objects, Function<T, String> name) {

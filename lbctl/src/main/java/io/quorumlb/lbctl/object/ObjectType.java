@@ -56,6 +56,11 @@ public abstract class ObjectType<R extends Message, T extends Message> {
     /** Returns the table of the objects. */
     protected abstract Table table(List<T> objects);
 
+    /** Returns the object as {@code show} prints it, with any defaults that the API leaves unset. */
+    protected T withDefaults(T object) {
+        return object;
+    }
+
     /** Reads one object and writes its updated form as one revision. */
     public ExitCode update(Session session, String name, UnaryOperator<T> update) {
         return session.change(stub -> list(stub, name, "", ""), current -> {
@@ -129,7 +134,8 @@ public abstract class ObjectType<R extends Message, T extends Message> {
             session.show(
                     stub -> list(stub, name.getValue(), "", ""),
                     (response, page) -> objects(response)
-                            .forEach(object -> new ObjectFields().add(object).show(page)));
+                            .forEach(object ->
+                                    new ObjectFields().add(withDefaults(object)).show(page)));
             return ExitCode.SUCCESS;
         }
     }

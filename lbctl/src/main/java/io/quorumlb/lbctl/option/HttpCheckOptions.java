@@ -8,6 +8,7 @@ import io.quorumlb.proto.v1.HttpMethod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The options for the request and expected response of an HTTP or HTTPS probe. */
@@ -44,6 +45,11 @@ final class HttpCheckOptions {
             description = "Text that the first 64 KiB of the response body must contain (HTTP and HTTPS)."
                     + " Default: empty, which accepts any body.")
     private Optional<String> body = Optional.empty();
+
+    /** Returns true if the user has given any of these options. */
+    boolean isSpecified() {
+        return !headers.isEmpty() || Stream.of(path, method, status, body).anyMatch(Optional::isPresent);
+    }
 
     /**
      * Applies the specified options and leaves the other fields unchanged.

@@ -72,6 +72,11 @@ public final class ListenerMatchOptions {
         memberPort.ifPresent(listener::setMemberPort);
     }
 
+    /** Returns true if the options determine the ports, so that the VIP needs none. */
+    public boolean selectsPorts() {
+        return ports.isPresent() || protocol.equalsIgnoreCase("any");
+    }
+
     private void applyPorts(Optional<String> given, Protocol parsedProtocol, Listener.Builder listener) {
         if (parsedProtocol == Protocol.PROTOCOL_ANY) {
             given.ifPresent(text -> {

@@ -29,6 +29,14 @@ public final class ListenerOptions {
             description = "Action while the pool has no eligible members. " + EmptyPolicyText.HELP + " Default: drop.")
     private Optional<String> whenEmpty = Optional.empty();
 
+    @Option(
+            names = "--connection-rate",
+            paramLabel = "N",
+            converter = CountConverter.class,
+            description = "Maximum new connections per second on each node; the excess is dropped."
+                    + " Default: 0, which means no limit.")
+    private Optional<Integer> connectionRate = Optional.empty();
+
     /**
      * Applies the specified options.
      *
@@ -38,6 +46,7 @@ public final class ListenerOptions {
         hash.map(value -> EnumNames.parse(HashFields.values(), value, "--hash")).ifPresent(listener::setHash);
         affinity.map(value -> EnumNames.parse(Affinity.values(), value, "--affinity"))
                 .ifPresent(listener::setAffinity);
+        connectionRate.ifPresent(listener::setMaxNewConnectionsPerSecond);
         whenEmpty
                 .map(value -> EmptyPolicyText.parse(value, "--when-empty"))
                 .ifPresent(parsed -> listener.setWhenEmpty(parsed.policy()).setFallbackPool(parsed.pool()));

@@ -2,9 +2,12 @@ package io.quorumlb.lbctl.option;
 
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.MonitorType;
+import io.quorumlb.proto.v1.ProbeAddress;
 import io.quorumlb.proto.v1.ProbeTls;
+import io.quorumlb.proto.v1.Protocol;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -21,7 +24,11 @@ public final class MonitorOptions {
             .setFall(3)
             .build();
 
-    @Option(names = "--monitor", paramLabel = "http|https|tcp|tls|grpc|udp", description = "Probe type. Default: http.")
+    @Option(
+            names = "--monitor",
+            paramLabel = "http|https|tcp|tls|grpc|udp",
+            description =
+                    "Probe type. Default: http for a pool. For a service: tcp, or http with --path and udp with --payload.")
     private Optional<String> type = Optional.empty();
 
     @Mixin
@@ -42,6 +49,13 @@ public final class MonitorOptions {
             converter = CountConverter.Port.class,
             description = "Port to probe, 1..65535. Default: 0, which probes each member's own port.")
     private Optional<Integer> port = Optional.empty();
+
+    @Option(
+            names = "--probe-address",
+            paramLabel = "vip|member",
+            description = "Address to probe in a direct pool: the pool's VIPs at the member's MAC address, which also"
+                    + " checks the member's setup, or the member's own address. Default: vip.")
+    private Optional<String> address = Optional.empty();
 
     @Mixin
     private final UdpProbeOptions bytes = new UdpProbeOptions();
@@ -89,7 +103,32 @@ public final class MonitorOptions {
 
     /** Returns the monitor for a new pool. */
     public HealthMonitor newMonitor() {
-        HealthMonitor monitor = applyTo(DEFAULTS);
+        return newMonitor(DEFAULTS);
+    }
+
+    /**
+     * Returns the monitor for a new service: a TCP check, unless the options imply another type.
+     *
+     * @throws CommandFailure if the service is UDP and no option selects a check
+     */
+    public HealthMonitor newServiceMonitor(Protocol protocol) {
+        HealthMonitor.Builder defaults = DEFAULTS.toBuilder();
+        if (bytes.hasPayload()) {
+            changeType(defaults, MonitorType.MONITOR_TYPE_UDP);
+        } else if (!http.isSpecified()) {
+            if (protocol == Protocol.PROTOCOL_UDP && type.isEmpty() && port.isEmpty()) {
+                throw new CommandFailure(
+                        ExitCode.USAGE,
+                        "a UDP service has no default health check: send a request with --payload TEXT, or check a"
+                                + " TCP port of the members with --monitor tcp or --probe-port PORT");
+            }
+            changeType(defaults, MonitorType.MONITOR_TYPE_TCP);
+        }
+        return newMonitor(defaults.build());
+    }
+
+    private HealthMonitor newMonitor(HealthMonitor defaults) {
+        HealthMonitor monitor = applyTo(defaults);
         return timeout.isPresent()
                 ? monitor
                 : monitor.toBuilder()
@@ -115,6 +154,8 @@ public final class MonitorOptions {
         service.ifPresent(monitor::setService);
         tls.applyTo(monitor);
         port.ifPresent(monitor::setPort);
+        address.map(value -> EnumNames.parse(ProbeAddress.values(), value, "--probe-address"))
+                .ifPresent(monitor::setAddress);
         interval.ifPresent(time -> monitor.setIntervalMillis((int) time.toMillis()));
         timeout.ifPresent(time -> monitor.setTimeoutMillis((int) time.toMillis()));
         fastInterval.ifPresent(time -> monitor.setFastIntervalMillis((int) time.toMillis()));

@@ -109,10 +109,11 @@ public enum ApplyView implements View<ApplyResponse> {
     /** Shows the planned effect on a pool. */
     public static void show(PoolChange pool, Page page) {
         page.blankLine()
-                .line("pool %s, generation %d%s"
+                .line("pool %s, generation %d%s%s"
                         .formatted(
                                 pool.getPool(),
                                 pool.getGeneration(),
+                                ForwardingText.suffix(pool.getForwardingValue()),
                                 SlotSharesTable.listenersSuffix(pool.getListenersList())));
         pool.getHoldsList()
                 .forEach(hold -> page.line(

@@ -9,13 +9,16 @@ import io.quorumlb.proto.v1.PoolStatus;
 import io.quorumlb.proto.v1.SlotFunction;
 import io.quorumlb.proto.v1.SwitchReport;
 import io.quorumlb.proto.v1.TimedMember;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Shows the cluster status: verdict, nodes, each pool's state on each node, and problems. */
 public final class ClusterStatusView implements View<GetClusterStatusResponse> {
     private static final int DIGEST_DIGITS = 16;
+    private static final int VIPS_MAX = 20;
 
     @Override
     public void show(GetClusterStatusResponse status, Page page) {
@@ -35,6 +38,8 @@ public final class ClusterStatusView implements View<GetClusterStatusResponse> {
         }
         page.blankLine().table(NodeTable.table(status.getNodesList(), page.width()));
         page.blankLine().table(pools(status));
+        showForwarding(status, page);
+        showVips(status, page);
         showEmptyPools(status, page);
         showHandovers(status, page);
         showHolds(status, page);
@@ -156,6 +161,36 @@ public final class ClusterStatusView implements View<GetClusterStatusResponse> {
         detail.append(report.getDetail());
         String text = detail.toString();
         return text.endsWith("; ") ? text.substring(0, text.length() - 2) : text;
+    }
+
+    /** Names the pools of each mode, unless all have the default. */
+    private static void showForwarding(GetClusterStatusResponse status, Page page) {
+        if (status.getPoolsList().stream().allMatch(pool -> ForwardingText.isNat(pool.getForwardingValue()))) {
+            return;
+        }
+        page.blankLine();
+        status.getPoolsList().stream()
+                .collect(Collectors.groupingBy(
+                        pool -> ForwardingText.name(pool.getForwardingValue()),
+                        TreeMap::new,
+                        Collectors.mapping(PoolStatus::getName, Collectors.toList())))
+                .forEach(
+                        (mode, pools) -> page.line("pools with forwarding %s: %s".formatted(mode, NameList.of(pools))));
+    }
+
+    /** Shows the owned VIPs, those with a problem first. */
+    private static void showVips(GetClusterStatusResponse status, Page page) {
+        if (status.getVipsCount() == 0) {
+            return;
+        }
+        page.blankLine()
+                .table(VipTable.of(status.getVipsList().stream()
+                        .sorted(Comparator.comparing(vip -> !VipTable.hasProblem(vip)))
+                        .limit(VIPS_MAX)
+                        .toList()));
+        if (status.getVipsCount() > VIPS_MAX) {
+            page.line("and %d more: see 'lbctl vip list'".formatted(status.getVipsCount() - VIPS_MAX));
+        }
     }
 
     private static void showEmptyPools(GetClusterStatusResponse status, Page page) {

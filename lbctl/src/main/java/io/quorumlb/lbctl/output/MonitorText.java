@@ -3,6 +3,7 @@ package io.quorumlb.lbctl.output;
 import com.google.protobuf.ByteString;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.HttpMethod;
+import io.quorumlb.proto.v1.ProbeAddress;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -43,6 +44,9 @@ public final class MonitorText {
         }
         if (monitor.getSilenceUp()) {
             parts.add("no response counts as up");
+        }
+        if (monitor.getAddressValue() != 0) {
+            parts.add("at %s address".formatted(EnumNames.lower(ProbeAddress.class, monitor.getAddressValue())));
         }
         if (monitor.getPort() != 0) {
             parts.add("port " + Integer.toUnsignedString(monitor.getPort()));

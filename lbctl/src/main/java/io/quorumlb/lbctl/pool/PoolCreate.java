@@ -25,6 +25,8 @@ import picocli.CommandLine.Parameters;
             "lbctl pool create web --path /health",
             "# Create a pool with a TCP health check every 2 seconds",
             "lbctl pool create db --monitor tcp --interval 2s",
+            "# Create a pool whose members need no route through the nodes",
+            "lbctl pool create api --forwarding source-nat",
             "# Serve port 8443 of the same members, with its own health check",
             "lbctl pool create web-tls --follow web --port 8443 --monitor tls"
         })
@@ -64,7 +66,7 @@ public final class PoolCreate implements SessionCommand {
                 .putAllLabels(labels.labels());
         options.applyTo(pool);
         var request = CreatePoolRequest.newBuilder().setPool(pool).build();
-        return session.writeAndWait(
+        ExitCode written = session.writeAndWait(
                 wait.level(WaitLevel.COMMITTED),
                 stub -> stub.createPool(request),
                 name,
@@ -72,5 +74,7 @@ public final class PoolCreate implements SessionCommand {
                 "pool " + name + " created",
                 (response, page) -> page.line("pool %s created with id %d, revision %d"
                         .formatted(name, response.getId(), response.getRevision())));
+        options.reportMemberSetup(session, name);
+        return written;
     }
 }

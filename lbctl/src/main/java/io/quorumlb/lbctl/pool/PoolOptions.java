@@ -3,8 +3,11 @@ package io.quorumlb.lbctl.pool;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.GuardOptions;
 import io.quorumlb.lbctl.option.MonitorOptions;
+import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.session.Session;
+import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.PoolGuards;
 import java.util.Optional;
@@ -16,6 +19,12 @@ import picocli.CommandLine.Option;
  * unchanged.
  */
 final class PoolOptions {
+    @Option(
+            names = "--forwarding",
+            paramLabel = ForwardingText.VALUES,
+            description = ForwardingText.HELP + " A change breaks established connections. Default: nat.")
+    private Optional<String> forwarding = Optional.empty();
+
     @Option(
             names = "--min-eligible",
             paramLabel = "N",
@@ -50,12 +59,20 @@ final class PoolOptions {
      * @throws CommandFailure if a linked pool has no port, or an unlinked pool has one
      */
     void applyTo(Pool.Builder desired) {
+        forwarding.map(ForwardingText::parse).ifPresent(desired::setForwarding);
         minEligible.ifPresent(desired::setMinEligible);
         desired.setMonitor(desired.hasMonitor() ? monitor.applyTo(desired.getMonitor()) : monitor.newMonitor());
         if (!guards.guards().equals(PoolGuards.getDefaultInstance())) {
             desired.mergeGuards(guards.guards());
         }
         applyFollow(desired);
+    }
+
+    /** Reminds the user of the members' setup if the options select direct server return. */
+    void reportMemberSetup(Session session, String pool) {
+        if (forwarding.map(ForwardingText::parse).equals(Optional.of(Forwarding.FORWARDING_DIRECT))) {
+            session.report(ForwardingText.setupHint(pool));
+        }
     }
 
     private void applyFollow(Pool.Builder desired) {

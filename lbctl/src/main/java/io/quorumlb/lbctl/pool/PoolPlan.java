@@ -3,6 +3,7 @@ package io.quorumlb.lbctl.pool;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.ClusterStatusView;
 import io.quorumlb.lbctl.output.EnumNames;
+import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.PlanText;
 import io.quorumlb.lbctl.output.SlotSharesTable;
@@ -33,10 +34,11 @@ public final class PoolPlan implements SessionCommand {
     }
 
     private void show(GetPoolPlanResponse plan, Page page) {
-        page.line("pool %s, generation %d%s, reported by %s"
+        page.line("pool %s, generation %d%s%s, reported by %s"
                 .formatted(
                         pool,
                         plan.getGeneration(),
+                        ForwardingText.suffix(plan.getForwardingValue()),
                         SlotSharesTable.listenersSuffix(plan.getListenersList()),
                         plan.getAnsweredBy()));
         if (plan.hasNext()) {

@@ -39,7 +39,9 @@ public final class PoolSet implements SessionCommand {
     public ExitCode run(Session session) {
         // Validate the options before sending any request.
         var _ = update(Pool.newBuilder().setFollow(name).setPort(1).build());
-        return new PoolType().update(session, name, this::update);
+        ExitCode written = new PoolType().update(session, name, this::update);
+        options.reportMemberSetup(session, name);
+        return written;
     }
 
     private Pool update(Pool before) {

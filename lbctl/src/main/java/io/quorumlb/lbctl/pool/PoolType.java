@@ -5,11 +5,13 @@ import io.quorumlb.lbctl.object.ObjectUpdate;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.output.EnumNames;
+import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.output.MonitorText;
 import io.quorumlb.lbctl.output.ObjectTable;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
+import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.HashAlgorithm;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ListPoolsRequest;
@@ -58,6 +60,13 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
     }
 
     @Override
+    protected Pool withDefaults(Pool pool) {
+        return ForwardingText.isNat(pool.getForwardingValue())
+                ? pool.toBuilder().setForwarding(Forwarding.FORWARDING_NAT).build()
+                : pool;
+    }
+
+    @Override
     protected Table table(List<Pool> objects) {
         var table = new ObjectTable(
                 "POOL",
@@ -72,7 +81,8 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
                 ">RISE",
                 ">FALL",
                 ">MIN-ELIGIBLE",
-                "FOLLOWS");
+                "FOLLOWS",
+                "FORWARDING");
         objects.forEach(pool -> {
             HealthMonitor monitor = pool.getMonitor();
             table.row(
@@ -94,10 +104,13 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
                     Cell.of(
                             pool.getFollow().isEmpty()
                                     ? ""
-                                    : "%s on port %d".formatted(pool.getFollow(), pool.getPort())));
+                                    : "%s on port %d".formatted(pool.getFollow(), pool.getPort())),
+                    Cell.of(ForwardingText.name(pool.getForwardingValue())));
         });
+        // Show the mode in place of the algorithm once it tells pools apart.
+        boolean natOnly = objects.stream().allMatch(pool -> ForwardingText.isNat(pool.getForwardingValue()));
         return table.table()
-                .wideOnly("TIMEOUT", "FAST", "RISE", "FALL", "MIN-ELIGIBLE")
+                .wideOnly("TIMEOUT", "FAST", "RISE", "FALL", "MIN-ELIGIBLE", natOnly ? "FORWARDING" : "ALGORITHM")
                 .truncate("ASKS");
     }
 }

@@ -2,12 +2,10 @@ package io.quorumlb.lbctl.segment;
 
 import io.quorumlb.lbctl.option.CommitWait;
 import io.quorumlb.lbctl.option.LabelOptions;
-import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.CreateSegmentRequest;
-import io.quorumlb.proto.v1.Gateway;
 import io.quorumlb.proto.v1.Segment;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +44,21 @@ public final class SegmentCreate implements SessionCommand {
             description = "Gateway address of a node in this segment, one per node and address family. Repeatable.")
     private List<String> gateways = new ArrayList<>();
 
+    @Option(
+            names = "--source",
+            paramLabel = "NODE=ADDRESS",
+            description = "Source NAT address of a node, in addition to its gateway address. Repeatable.")
+    private List<String> sources = new ArrayList<>();
+
+    @Option(
+            names = "--router",
+            paramLabel = "ADDRESS",
+            description = "Router through which source NAT reaches members outside the prefix.")
+    private Optional<String> router = Optional.empty();
+
+    @Option(names = "--router6", paramLabel = "ADDRESS", description = "IPv6 router, in addition to an IPv4 router.")
+    private Optional<String> router6 = Optional.empty();
+
     @Mixin
     private final LabelOptions labels = new LabelOptions();
 
@@ -62,28 +75,13 @@ public final class SegmentCreate implements SessionCommand {
             segment.setPrefix(prefix);
         }
         prefix6.ifPresent(segment::setPrefix6);
-        gateways.forEach(gateway -> segment.addGateways(parseGateway(gateway)));
+        gateways.forEach(gateway -> segment.addGateways(SegmentAddresses.parse("--gateway", gateway)));
+        sources.forEach(source -> segment.addSourceAddresses(SegmentAddresses.parse("--source", source)));
+        SegmentAddresses.applyRouters(router, router6, segment);
         var request = CreateSegmentRequest.newBuilder().setSegment(segment).build();
         return session.write(
                 stub -> stub.createSegment(request),
                 (response, page) -> page.line("segment %s created with id %d, revision %d"
                         .formatted(name, response.getId(), response.getRevision())));
-    }
-
-    /**
-     * Parses a gateway.
-     *
-     * @throws CommandFailure if the text is not NODE=ADDRESS
-     */
-    public static Gateway parseGateway(String text) {
-        int equals = text.indexOf('=');
-        if (equals <= 0 || equals == text.length() - 1) {
-            throw new CommandFailure(
-                    ExitCode.USAGE, "--gateway: '%s' is not NODE=ADDRESS, for example n1=10.20.0.251".formatted(text));
-        }
-        return Gateway.newBuilder()
-                .setNode(text.substring(0, equals))
-                .setAddress(text.substring(equals + 1))
-                .build();
     }
 }

@@ -37,23 +37,26 @@ public final class SegmentType extends ObjectType<ListSegmentsResponse, Segment>
 
     @Override
     protected Table table(List<Segment> objects) {
-        var table = new ObjectTable("SEGMENT", ">ID", "PREFIX", "GATEWAYS", "AWAY FROM HOME");
+        var table = new ObjectTable("SEGMENT", ">ID", "PREFIX", "GATEWAYS", "AWAY FROM HOME", "ROUTER", "SOURCES");
         objects.forEach(segment -> table.row(
                 segment.getId(),
                 segment.getLabelsMap(),
                 segment.getRevision(),
                 Cell.of(segment.getName()),
                 Cell.of(segment.getId()),
-                Cell.of(Stream.of(segment.getPrefix(), segment.getPrefix6())
-                        .filter(prefix -> !prefix.isEmpty())
-                        .collect(Collectors.joining(", "))),
-                Cell.of(segment.getGatewaysList().stream()
-                        .map(gateway -> gateway.getNode() + "=" + gateway.getAddress())
-                        .collect(Collectors.joining(", "))),
+                bothFamilies(segment.getPrefix(), segment.getPrefix6()),
+                byNode(segment.getGatewaysList()),
                 Cell.of(segment.getGatewaysList().stream()
                         .filter(SegmentType::isFailedOver)
                         .map(gateway -> gateway.getAddress() + " at " + gateway.getOwner())
-                        .collect(Collectors.joining(", ")))));
+                        .collect(Collectors.joining(", "))),
+                bothFamilies(segment.getRouter(), segment.getRouter6()),
+                byNode(segment.getSourceAddressesList())));
+        if (objects.stream()
+                .allMatch(segment ->
+                        segment.getRouter().isEmpty() && segment.getRouter6().isEmpty())) {
+            table.table().wideOnly("ROUTER");
+        }
         objects.forEach(segment -> segment.getGatewaysList().stream()
                 .filter(SegmentType::isFailedOver)
                 .forEach(gateway -> table.table()
@@ -65,7 +68,17 @@ public final class SegmentType extends ObjectType<ListSegmentsResponse, Segment>
                                                 gateway.getNode(),
                                                 gateway.getOwner()),
                                 Cell.Tone.WARNING)));
-        return table.table().wideOnly("AWAY FROM HOME").truncate("GATEWAYS");
+        return table.table().wideOnly("AWAY FROM HOME", "SOURCES").truncate("GATEWAYS");
+    }
+
+    private static Cell bothFamilies(String ipv4, String ipv6) {
+        return Cell.of(Stream.of(ipv4, ipv6).filter(text -> !text.isEmpty()).collect(Collectors.joining(", ")));
+    }
+
+    private static Cell byNode(List<Gateway> addresses) {
+        return Cell.of(addresses.stream()
+                .map(address -> address.getNode() + "=" + address.getAddress())
+                .collect(Collectors.joining(", ")));
     }
 
     /** Older nodes do not report an owner. */

@@ -17,6 +17,7 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.TimeBudget;
 import io.quorumlb.proto.v1.CommittedChange;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
+import io.quorumlb.proto.v1.GetClusterStatusRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
@@ -103,7 +104,10 @@ final class ClusterClient implements AutoCloseable {
     }
 
     private ControlServiceBlockingStub within(Duration limit) {
-        return client.control().withDeadlineAfter(limit);
+        return client.control()
+                .withDeadlineAfter(limit)
+                .withInterceptors(new FeatureLevelCheck(
+                        () -> read(stub -> stub.getClusterStatus(GetClusterStatusRequest.getDefaultInstance()))));
     }
 
     /** Runs a request; {@code unavailableNote} is added to the error if no node serves it. */

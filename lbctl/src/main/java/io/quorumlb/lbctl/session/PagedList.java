@@ -55,6 +55,11 @@ public record PagedList<R>(
         }
     }
 
+    /** Fetches all pages through one stub, within its deadline, and merges them. */
+    public R fetchAll(ControlServiceBlockingStub stub) {
+        return all(call -> call.apply(stub));
+    }
+
     /** Sends one read request. */
     @FunctionalInterface
     interface UnaryRead<R> {

@@ -62,6 +62,11 @@ public final class Session {
         waitTime = extra;
     }
 
+    /** Returns true if the user has set {@code --timeout}. */
+    public boolean hasTimeout() {
+        return options.hasTimeout();
+    }
+
     private TimeBudget requestBudget() {
         return new TimeBudget(options.timeout(options.timeout().plus(requestTime)));
     }
@@ -176,6 +181,11 @@ public final class Session {
         try (ClusterClient client = connect(new TimeBudget(options.timeout(limit)))) {
             return client.write(call);
         }
+    }
+
+    /** Sends a write request within the request timeout, without printing the response. */
+    public <R extends Message> R writeSilently(Function<ControlServiceBlockingStub, R> call) {
+        return writeSilently(requestBudget().limit(), call);
     }
 
     /** Sends a write request, prints the response and returns the exit code. */

@@ -139,8 +139,10 @@ public final class Controller {
             Supplier<Examination> examiner,
             Predicate<NodeId> acceptsGossip) {
         var tracing = new PacketTracing(watch, tracer);
-        Function<TracedPacket, NodeTrace> trace = packet -> TraceCodec.toWire(
-                tracing.trace(TraceCodec.fromWire(packet)), state().cluster().model());
+        Function<TracedPacket, NodeTrace> trace = packet -> {
+            var tuple = TraceCodec.fromWire(packet);
+            return TraceCodec.toWire(tracing.trace(tuple), tuple, state().cluster());
+        };
         return new Endpoints(
                 new ControlEndpoint(watch, log, links, journal, trace, access::rejectedCalls, examiner, nanoTime),
                 new PeerEndpoint(

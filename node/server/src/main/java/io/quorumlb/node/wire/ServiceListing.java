@@ -1,8 +1,13 @@
 package io.quorumlb.node.wire;
 
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.consensus.wire.NodesCodec;
 import io.quorumlb.consensus.wire.WireEnum;
+import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.node.core.report.ClusterView;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.LastCommit;
@@ -36,9 +41,7 @@ public final class ServiceListing {
                 .maintenance()
                 .forEach((node, maintenance) -> response.addMaintenance(NodesCodec.toWire(node, maintenance)));
         ServiceHealthEvaluator.of(state, now)
-                .forEach(service -> response.addServices(ServiceStatus.newBuilder()
-                        .setListener(ModelCodec.toWire(
-                                service.listener(), state.cluster().model()))
+                .forEach(service -> response.addServices(configured(state.cluster(), service.listener())
                         .setState(STATE.toWire(service.state()))
                         .setServing(service.serving())
                         .setWanted(service.desired())
@@ -46,5 +49,15 @@ public final class ServiceListing {
                         .addAllReasons(service.reasons())
                         .setSinceMillis(service.sinceMillis())));
         return response.build();
+    }
+
+    private static ServiceStatus.Builder configured(ClusterState cluster, Listener listener) {
+        Model model = cluster.model();
+        VipOwner owner = cluster.vipOwners().get(listener.vip());
+        return ServiceStatus.newBuilder()
+                .setListener(ModelCodec.toWire(listener, model))
+                .setForwarding(WireEnums.FORWARDING.toWire(model.forwardingOf(listener.poolId())))
+                .setVipOwned(model.ownedVips().containsKey(listener.vip()))
+                .setVipOwner(owner == null ? "" : owner.node().value());
     }
 }

@@ -1,7 +1,10 @@
 package io.quorumlb.node.wire;
 
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.wire.WireEnum;
+import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.query.NodeTrace;
@@ -47,6 +50,14 @@ public final class TraceCodec {
         return WireField.number(field, value, 0, PORT_MAX);
     }
 
+    /** Encodes a node's trace of a packet, adding the object names and the owner of the packet's VIP. */
+    public static io.quorumlb.proto.v1.NodeTrace toWire(NodeTrace trace, Tuple packet, ClusterState cluster) {
+        VipOwner owner = cluster.vipOwners().get(packet.destination());
+        return toWire(trace, cluster.model()).toBuilder()
+                .setVipOwner(owner == null ? "" : owner.node().value())
+                .build();
+    }
+
     /** Encodes a node's trace, adding the object names from the model. */
     public static io.quorumlb.proto.v1.NodeTrace toWire(NodeTrace trace, Model model) {
         var message = io.quorumlb.proto.v1.NodeTrace.newBuilder()
@@ -63,10 +74,17 @@ public final class TraceCodec {
         path.listener()
                 .ifPresent(
                         id -> model.listeners().find(id).ifPresent(listener -> message.setListener(listener.name())));
-        path.pool().ifPresent(id -> model.pools().find(id).ifPresent(pool -> message.setPool(pool.name())));
+        path.pool()
+                .ifPresent(id -> model.pools()
+                        .find(id)
+                        .ifPresent(pool -> message.setPool(pool.name())
+                                .setForwarding(WireEnums.FORWARDING.toWire(pool.forwarding()))));
         path.member()
                 .ifPresent(id -> model.members().find(id).ifPresent(member -> {
                     message.setMember(member.name());
+                    if (!model.nextHop(member).equals(member.key().address())) {
+                        message.setRouter(model.nextHop(member).toString());
+                    }
                     model.segments().find(member.segmentId()).ifPresent(segment -> message.setSegment(segment.name()));
                 }));
     }

@@ -51,6 +51,7 @@ const TEXTS = {
   maintenance: ({ node, maintenance }) => `node ${node} is ${maintenance ? 'in maintenance' : 'no longer in maintenance'}`,
   node: ({ kind, node }) => object(kind, 'node', node.id),
   gateway: ({ home, owner }) => `${owner} now owns the gateway address of ${home}`,
+  vip: ({ address, owner }) => (owner ? `${owner} owns VIP ${address}` : `VIP ${address} no longer has an owner`),
   slotFunction: (chosen) => `slot function set to ${enumLabel(chosen, 'SLOT_FUNCTION_')}`,
   featureLevel: (level) => `feature level ${level}`,
   timers: ({ pool, member, timers }) => `${pool}/${member}: ${describeTimers(timers)}`,

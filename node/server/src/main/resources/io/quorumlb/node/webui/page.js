@@ -10,6 +10,7 @@ import { Poll } from './poll.js';
 import { onToggle, openedPools, showServices } from './services.js';
 import { hideSignIn, onCredentialsChanged, showSignIn } from './sign-in.js';
 import { chosenPool, onPoolSelected, showSlots } from './slots.js';
+import { showVips } from './vips.js';
 
 /** The entry point: polls the cluster and renders it. */
 const main = element('content', HTMLElement);
@@ -56,6 +57,7 @@ function show(view) {
   setVisible(element('troubled-more', HTMLElement), moreTroubled);
   if (troubled.length > 0) showMembers(container, '', troubled, unreachable, true);
   showNodes(status);
+  showVips(status);
   setVisible(main, true);
   showSlots(status.pools, slots);
   showChanges(changes);

@@ -44,10 +44,18 @@ function fill(row, service) {
   setText(part(row, 'state'), state);
   setText(part(row, 'name'), listener.name);
   setText(part(row, 'address'), address(listener));
+  setText(part(row, 'forwarding'), forwarding(service));
   setText(part(row, 'members'), `${service.serving}/${service.wanted} members`);
-  setText(part(row, 'nodes'), `${service.nodes}/${service.all} nodes`);
+  setText(part(row, 'nodes'), service.vipOwner ? `on ${service.vipOwner}` : `${service.nodes}/${service.all} nodes`);
   setText(part(row, 'since'), service.sinceMillis === '0' ? '' : `since ${formatTime(Number(service.sinceMillis))}`);
   lines(part(row, 'reasons'), service.reasons);
+}
+
+/** @param {Api.Service} service */
+function forwarding(service) {
+  const mode = service.forwarding === 'FORWARDING_UNSPECIFIED' ? 'nat' : enumLabel(service.forwarding, 'FORWARDING_').replace(' ', '-');
+  const limit = service.listener.maxNewConnectionsPerSecond;
+  return limit ? `${mode}, limit ${limit}/s` : mode;
 }
 
 /** @param {Api.Listener} listener */

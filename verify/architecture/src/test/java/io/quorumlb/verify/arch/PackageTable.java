@@ -354,9 +354,11 @@ final class PackageTable {
                 "pool",
                 "segment",
                 "simulate",
+                "vip",
                 "manifest")) {
             lbctl(commands, "context", "file", "object", "option", "output", "run", "session");
         }
+        lbctl("service", "listener", "member", "object", "option", "output", "run", "session");
         lbctl("node", "ca", "context", "file", "option", "output", "run", "session");
         shell("lbctl.ca", "lbctl.file", "lbctl.option", "lbctl.output", "lbctl.run", "lbctl.session", "ca", "text")
                 .with(PROTOBUF, "picocli");

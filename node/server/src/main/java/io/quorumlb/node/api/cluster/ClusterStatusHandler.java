@@ -43,6 +43,7 @@ public final class ClusterStatusHandler {
                 .setFeatureLevel(state.cluster().featureLevel())
                 .setFeatureLevelHeldBy(
                         FeatureLevelUpgrade.blockers(state, state.settings().featureLevel(), now));
+        response.addAllVips(VipHandler.all(state, now));
         view.nodes().forEach(node -> response.addNodes(toWire(state, node)));
         state.cluster().model().pools().values().forEach(pool -> response.addPools(toWire(state, pool)));
         state.cluster()
@@ -111,6 +112,7 @@ public final class ClusterStatusHandler {
                 .setName(pool.name())
                 .setAlgorithm(WireEnums.HASH_ALGORITHM.toWire(pool.algorithm()))
                 .setSlots(pool.slots())
+                .setForwarding(WireEnums.FORWARDING.toWire(pool.forwarding()))
                 .setEmptySince(state.cluster().emptySince().getOrDefault(pool.id(), 0L));
         state.cluster()
                 .generation(pool.id())

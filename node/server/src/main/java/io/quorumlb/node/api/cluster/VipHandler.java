@@ -101,6 +101,14 @@ public final class VipHandler {
                 .build();
     }
 
+    /** Returns all owned VIPs. */
+    static List<Vip> all(NodeState state, MonotonicTime now) {
+        var health = new VipHealthEvaluator(state, now);
+        return state.cluster().model().ownedVips().keySet().stream()
+                .map(vip -> toWire(state.cluster(), health.of(vip)))
+                .toList();
+    }
+
     /** Returns the VIPs that a node owns or has owned. */
     static List<Vip> involving(NodeState state, NodeId node, MonotonicTime now) {
         var health = new VipHealthEvaluator(state, now);

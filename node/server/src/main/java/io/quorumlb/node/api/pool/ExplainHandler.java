@@ -1,7 +1,9 @@
 package io.quorumlb.node.api.pool;
 
 import io.quorumlb.consensus.model.Guard;
+import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.EligibilityReason;
@@ -15,6 +17,7 @@ import io.quorumlb.consensus.wire.GuardCodec;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.consensus.wire.MonitorCodec;
 import io.quorumlb.consensus.wire.WireEnums;
+import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.Commands;
@@ -90,11 +93,28 @@ public final class ExplainHandler {
         }
         response.setAnsweredBy(self.value())
                 .setMember(ModelCodec.toWire(member, state.cluster().model()));
+        addForwarding();
         addDecision();
         addHistory();
         // Each future completes by its deadline.
         addVotes(pending);
         return response.build();
+    }
+
+    private void addForwarding() {
+        Model model = state.cluster().model();
+        response.setForwarding(WireEnums.FORWARDING.toWire(pool.forwarding()));
+        if (!model.nextHop(member).equals(member.key().address())) {
+            response.setRouter(model.nextHop(member).toString());
+        }
+        if (pool.probesVips()) {
+            int port = pool.monitor().probeTarget(member.key()).port();
+            model.listenersReaching(pool.id()).stream()
+                    .map(Listener::vip)
+                    .distinct()
+                    .sorted()
+                    .forEach(vip -> response.addProbedVips(new MemberKey(vip, port).toString()));
+        }
     }
 
     private void addVotes(SortedMap<NodeId, CompletableFuture<NodeProbes>> pending) {

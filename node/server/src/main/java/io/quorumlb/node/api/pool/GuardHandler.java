@@ -83,6 +83,7 @@ public final class GuardHandler {
         Pool pool = Listings.pool(state, "pool", name);
         Plan plan = GenerationProposer.plan(state, pool, now);
         var response = GetPoolPlanResponse.newBuilder()
+                .setForwarding(WireEnums.FORWARDING.toWire(pool.forwarding()))
                 .setGeneration(state.cluster().generationNumber(pool.id()))
                 .addAllHolds(plan.holds().stream().map(ReportCodec::toWire).toList())
                 .setAnsweredBy(state.settings().self().value());

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.core.query.DryRunPlan;
@@ -76,6 +77,7 @@ public final class PoolChanges {
         old.ifPresent(pool -> change.setGeneration(before.generationNumber(pool.id())));
         Optional<PoolGeneration> current = old.flatMap(pool -> before.generation(pool.id()));
         if (next.isPresent()) {
+            change.setForwarding(WireEnums.FORWARDING.toWire(next.get().forwarding()));
             Plan plan = planner.plan(next.get());
             change.addAllHolds(plan.holds().stream().map(ReportCodec::toWire).toList());
             if (plan instanceof Plan.Commit commit) {

@@ -1,0 +1,63 @@
+package io.quorumlb.lbctl.output;
+
+import io.quorumlb.proto.v1.Forwarding;
+import java.util.List;
+
+/** Names, parses and explains forwarding modes. */
+public final class ForwardingText {
+    /** The values of {@code --forwarding}. */
+    public static final String VALUES = "nat|source-nat|direct";
+
+    /** The help of {@code --forwarding}, without the default. */
+    public static final String HELP = "Forwarding mode. With source-nat, members need no change but see a node's"
+            + " address. With direct, members hold the VIP and reply to the client themselves. With nat, members route"
+            + " their replies through the nodes.";
+
+    private ForwardingText() {}
+
+    /** Returns for example {@code source-nat}. An unset mode is {@code nat}. */
+    public static String name(int number) {
+        return isNat(number) ? "nat" : EnumNames.lower(Forwarding.class, number).replace('_', '-');
+    }
+
+    /** Returns true for the default mode, which is also the only mode of nodes that do not report one. */
+    public static boolean isNat(int number) {
+        return number == Forwarding.FORWARDING_UNSPECIFIED_VALUE || number == Forwarding.FORWARDING_NAT_VALUE;
+    }
+
+    /** Returns for example {@code , forwarding direct}; empty for the default mode. */
+    public static String suffix(int number) {
+        return isNat(number) ? "" : ", forwarding " + name(number);
+    }
+
+    /**
+     * Parses the value of {@code --forwarding}. Returns the default mode as unset, which every release accepts.
+     *
+     * @throws io.quorumlb.lbctl.run.CommandFailure if the mode is unknown
+     */
+    public static Forwarding parse(String text) {
+        Forwarding mode = EnumNames.parse(Forwarding.values(), text, "--forwarding");
+        return isNat(mode.getNumber()) ? Forwarding.FORWARDING_UNSPECIFIED : mode;
+    }
+
+    /** Returns the client address that members see and the setup that they need, one message per line. */
+    public static List<String> consequences(Forwarding mode, String pool) {
+        return switch (mode) {
+            case FORWARDING_SOURCE_NAT ->
+                List.of(
+                        "members need no change, but see a node's address instead of the client's",
+                        "to keep the client's address, use --forwarding direct");
+            case FORWARDING_DIRECT -> List.of("members see the client's address", setupHint(pool));
+            case FORWARDING_NAT, FORWARDING_UNSPECIFIED, UNRECOGNIZED ->
+                List.of(
+                        "members see the client's address",
+                        "each member must route its replies through the nodes: see 'lbctl pool member-setup %s'"
+                                .formatted(pool));
+        };
+    }
+
+    /** Returns the reminder for a direct pool, whose members serve only after they have been set up. */
+    public static String setupHint(String pool) {
+        return "each member must hold the VIPs: 'lbctl pool member-setup %s' prints the commands".formatted(pool);
+    }
+}

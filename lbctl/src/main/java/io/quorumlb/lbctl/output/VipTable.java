@@ -1,0 +1,45 @@
+package io.quorumlb.lbctl.output;
+
+import io.quorumlb.proto.v1.Vip;
+import io.quorumlb.proto.v1.VipState;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The table of owned VIPs. Reasons and address conflicts follow below it. */
+public final class VipTable {
+    private VipTable() {}
+
+    /** Returns one row for each VIP, in the given order. */
+    public static Table of(List<Vip> vips) {
+        Table table = new Table("VIP", "SEGMENT", "OWNER", "STATE", "LISTENERS", "PREVIOUS", ">REVISION", "DETAIL")
+                .wideOnly("PREVIOUS", "REVISION", "DETAIL")
+                .truncate("LISTENERS");
+        for (Vip vip : vips) {
+            Cell state = state(vip);
+            List<String> details = Stream.concat(Stream.of(vip.getReason()), vip.getConflictsList().stream())
+                    .filter(detail -> !detail.isEmpty())
+                    .toList();
+            table.row(
+                    Cell.of(vip.getAddress()),
+                    Cell.of(vip.getSegment()),
+                    Cell.of(vip.getOwner()),
+                    state,
+                    Cell.of(String.join(", ", vip.getListenersList())),
+                    Cell.of(String.join(", ", vip.getPreviousOwnersList())),
+                    Cell.of(vip.getRevision()),
+                    Cell.of(String.join("; ", details)));
+            details.forEach(detail -> table.note("%s: %s".formatted(vip.getAddress(), detail), state.tone()));
+        }
+        return table;
+    }
+
+    /** Returns true if no node answers for the VIP although one should, or if a foreign host answers too. */
+    static boolean hasProblem(Vip vip) {
+        return vip.getState() == VipState.VIP_STATE_UNANSWERED || vip.getConflictsCount() > 0;
+    }
+
+    private static Cell state(Vip vip) {
+        Cell.Tone usual = vip.getState() == VipState.VIP_STATE_ANSWERED ? Cell.Tone.GOOD : Cell.Tone.WARNING;
+        return new Cell(EnumNames.lower(VipState.class, vip.getStateValue()), hasProblem(vip) ? Cell.Tone.BAD : usual);
+    }
+}

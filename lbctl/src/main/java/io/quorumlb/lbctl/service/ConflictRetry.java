@@ -1,0 +1,30 @@
+package io.quorumlb.lbctl.service;
+
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.Rejection;
+import java.util.function.Supplier;
+
+/** Repeats a read-check-write sequence whose expected revision another client's write has outdated. */
+final class ConflictRetry {
+    private static final int ATTEMPTS_MAX = 10;
+
+    private ConflictRetry() {}
+
+    /**
+     * Returns the result of the first attempt without a conflict.
+     *
+     * @throws CommandFailure the last conflict, or any other failure
+     */
+    static <R> R run(Supplier<R> attempt) {
+        for (int attempts = 1; ; attempts++) {
+            try {
+                return attempt.get();
+            } catch (CommandFailure failure) {
+                if (attempts == ATTEMPTS_MAX
+                        || failure.rejection().filter(Rejection::isConflict).isEmpty()) {
+                    throw failure;
+                }
+            }
+        }
+    }
+}

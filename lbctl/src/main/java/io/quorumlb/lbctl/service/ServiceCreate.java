@@ -1,0 +1,171 @@
+package io.quorumlb.lbctl.service;
+
+import io.quorumlb.lbctl.object.SegmentFinder;
+import io.quorumlb.lbctl.option.HostPort;
+import io.quorumlb.lbctl.option.InstallWaitOption;
+import io.quorumlb.lbctl.option.LabelOptions;
+import io.quorumlb.lbctl.option.ListenerMatchOptions;
+import io.quorumlb.lbctl.option.ListenerOptions;
+import io.quorumlb.lbctl.option.MonitorOptions;
+import io.quorumlb.lbctl.option.WaitLevel;
+import io.quorumlb.lbctl.output.ApplyView;
+import io.quorumlb.lbctl.output.EnumNames;
+import io.quorumlb.lbctl.output.ForwardingText;
+import io.quorumlb.lbctl.output.ListenerText;
+import io.quorumlb.lbctl.output.Page;
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.session.InstallTarget;
+import io.quorumlb.lbctl.session.Session;
+import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.proto.v1.ApplyResponse;
+import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.MonitorType;
+import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.Site;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Creates a listener, a pool of the same name and its members in one revision. */
+@Command(
+        description = {
+            "Create a service: a listener, a pool and its members. Commits them as one revision, with a TCP health"
+                    + " check and source NAT by default, and waits until the service is serving.",
+            "Never changes an existing object. Repeating the command with the same arguments only waits again."
+        },
+        footer = {
+            "# Balance TCP port 80 over two servers",
+            "lbctl service create web 192.0.2.50:80 192.0.2.21:8080 192.0.2.22:8080",
+            "# Name the members and check them over HTTP",
+            "lbctl service create shop 192.0.2.51:80 a=192.0.2.21:8081 b=192.0.2.22:8081 --path /health",
+            "# Keep the client's address with direct server return",
+            "lbctl service create tls 192.0.2.52:443 192.0.2.21 192.0.2.22 --forwarding direct",
+            "# Serve DNS over UDP and IPv6, and check the members' TCP port",
+            "lbctl service create dns [2001:db8::53]:53 2001:db8::21 --protocol udp --monitor tcp"
+        })
+public final class ServiceCreate implements SessionCommand {
+    @Parameters(
+            index = "0",
+            paramLabel = "NAME",
+            description = "Name of the listener and the pool: 1..63 characters from A-Z, a-z, 0-9, '.', '_' and '-'.")
+    private String name = "";
+
+    @Parameters(
+            index = "1",
+            paramLabel = "VIP:PORT",
+            description = "Unused address that clients connect to. One node answers ARP/NDP for a VIP inside a"
+                    + " segment; any other VIP is announced by BGP.")
+    private String vip = "";
+
+    @Parameters(
+            index = "2..*",
+            arity = "1..*",
+            paramLabel = "MEMBER",
+            description = "A server, as [NAME=]ADDRESS[:PORT]. The name defaults to the address, and the port to"
+                    + " the VIP's.")
+    private List<String> members = new ArrayList<>();
+
+    @Option(
+            names = "--forwarding",
+            paramLabel = ForwardingText.VALUES,
+            description = ForwardingText.HELP + " Default: source-nat.")
+    private String forwarding = "source-nat";
+
+    @Option(
+            names = "--segment",
+            paramLabel = "SEGMENT",
+            description = "Segment of all members. Default: the segment that contains each member, or else the one"
+                    + " with a router.")
+    private Optional<String> segment = Optional.empty();
+
+    @Option(names = "--dry-run", description = "Show the objects without creating them.")
+    private boolean dryRun;
+
+    @Mixin
+    private final ListenerMatchOptions match = new ListenerMatchOptions();
+
+    @Mixin
+    private final ListenerOptions listenerOptions = new ListenerOptions();
+
+    @Mixin
+    private final MonitorOptions monitor = new MonitorOptions();
+
+    @Mixin
+    private final LabelOptions labels = new LabelOptions();
+
+    @Mixin
+    private final InstallWaitOption wait = new InstallWaitOption();
+
+    @Override
+    public ExitCode run(Session session) {
+        WaitLevel level = wait.level(WaitLevel.SERVING);
+        Site service = manifest(session);
+        var creation = new ServiceCreation(session, service);
+        if (dryRun) {
+            session.print(creation.plan(), ApplyView.PLANNED);
+            return ExitCode.SUCCESS;
+        }
+        ApplyResponse created = creation.commit();
+        session.print(created, (response, page) -> show(response, service, page));
+        ForwardingText.consequences(service.getPools(0).getForwarding(), name).forEach(session::report);
+        return switch (level) {
+            case NONE, COMMITTED -> ExitCode.SUCCESS;
+            case INSTALLED -> session.awaitInstalled(new InstallTarget(name, 0, created.getRevision()));
+            case SERVING, GONE ->
+                new ServiceWait(session, name).await(service.getPools(0).getMonitor());
+        };
+    }
+
+    /** Validates all arguments before it sends a request. */
+    private Site manifest(Session session) {
+        Listener.Builder listener =
+                Listener.newBuilder().setName(name).setPool(name).putAllLabels(labels.labels());
+        listenerOptions.applyTo(listener);
+        if (vip.matches("[0-9.]+|\\[[^\\]]+\\]") && !match.selectsPorts()) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "VIP:PORT: '%1$s' has no port; write for example %1$s:80".formatted(vip));
+        }
+        match.applyTo(vip, listener);
+        IpAddress address = HostPort.address("VIP", listener.getVip());
+        List<MemberArgument> parsed = MemberArgument.parseAll(members, address, listener.getPort());
+        Site.Builder service = Site.newBuilder()
+                .addListeners(listener)
+                .addPools(Pool.newBuilder()
+                        .setName(name)
+                        .setForwarding(ForwardingText.parse(forwarding))
+                        .setMonitor(monitor.newServiceMonitor(listener.getProtocol()))
+                        .putAllLabels(labels.labels()));
+        SegmentFinder segments = SegmentFinder.read(session);
+        for (MemberArgument member : parsed) {
+            service.addMembers(Member.newBuilder()
+                    .setName(member.name())
+                    .setPool(name)
+                    .setAddress(member.endpoint().toString())
+                    .setSegment(segment.orElseGet(
+                            () -> segments.find(member.endpoint().address(), Optional.of(address))))
+                    .putAllLabels(labels.labels()));
+        }
+        return service.build();
+    }
+
+    private void show(ApplyResponse response, Site service, Page page) {
+        Pool pool = service.getPools(0);
+        page.line("service %s %s, revision %d"
+                .formatted(
+                        name, response.getChangesCount() == 0 ? "exists already" : "created", response.getRevision()));
+        page.line("%s to %d %s, forwarding %s, %s health check"
+                .formatted(
+                        ListenerText.address(service.getListeners(0)),
+                        service.getMembersCount(),
+                        service.getMembersCount() == 1 ? "member" : "members",
+                        ForwardingText.name(pool.getForwardingValue()),
+                        EnumNames.lower(MonitorType.class, pool.getMonitor().getTypeValue())));
+    }
+}

@@ -1,0 +1,134 @@
+package io.quorumlb.lbctl.service;
+
+import io.quorumlb.lbctl.object.ObjectPages;
+import io.quorumlb.lbctl.output.EnumNames;
+import io.quorumlb.lbctl.output.NameList;
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.session.Session;
+import io.quorumlb.proto.v1.AdminState;
+import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.ApplyResponse;
+import io.quorumlb.proto.v1.ChangeVerb;
+import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.MemberStatus;
+import io.quorumlb.proto.v1.ObjectChange;
+import io.quorumlb.proto.v1.ObjectKind;
+import io.quorumlb.proto.v1.Site;
+import io.quorumlb.proto.v1.WriteOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Applies the manifest of a new service without changing any existing object. A dry run shows that the manifest only
+ * creates objects, and the write then requires the revision of that dry run.
+ */
+final class ServiceCreation {
+    private final Session session;
+    private final ApplyRequest request;
+    private final String name;
+
+    /** Takes a manifest with one listener, one pool of the same name and the pool's members. */
+    ServiceCreation(Session session, Site service) {
+        this.session = session;
+        this.request = ApplyRequest.newBuilder().setSite(service).build();
+        this.name = service.getPools(0).getName();
+    }
+
+    /**
+     * Creates the service. Returns a response without changes if the same service exists.
+     *
+     * @throws CommandFailure if the name is in use for other objects, or the cluster rejects the service
+     */
+    ApplyResponse commit() {
+        return ConflictRetry.run(() -> {
+            ApplyResponse plan = plan();
+            var write = request.toBuilder()
+                    .setOptions(WriteOptions.newBuilder().setExpectedRevision(plan.getRevision()))
+                    .build();
+            return plan.getChangesCount() == 0 ? plan : session.writeSilently(stub -> stub.apply(write));
+        });
+    }
+
+    /**
+     * Returns the dry run, which either creates every object or changes nothing.
+     *
+     * @throws CommandFailure as {@link #commit}
+     */
+    ApplyResponse plan() {
+        ApplyResponse plan = dryRun();
+        long created = plan.getChangesList().stream()
+                .filter(change -> change.getVerb() == ChangeVerb.CHANGE_VERB_CREATE)
+                .count();
+        if (created == request.getSite().getMembersCount() + 2) {
+            return plan;
+        }
+        if (plan.getChangesCount() > 0) {
+            throw nameInUse(plan.getChangesList().stream()
+                    .map(ServiceCreation::describe)
+                    .toList());
+        }
+        Set<String> given =
+                request.getSite().getMembersList().stream().map(Member::getName).collect(Collectors.toSet());
+        List<String> others = session.read(ObjectPages.members(name)).getMembersList().stream()
+                .map(MemberStatus::getMember)
+                .filter(member -> member.getAdmin() != AdminState.ADMIN_STATE_RETIRED)
+                .map(Member::getName)
+                .filter(member -> !given.contains(member))
+                .toList();
+        if (!others.isEmpty()) {
+            throw nameInUse(List.of("the pool also has " + NameList.of(others)));
+        }
+        return plan;
+    }
+
+    /** A rejection of an update to existing objects would mislead, because no update was requested. */
+    private ApplyResponse dryRun() {
+        try {
+            return session.query(
+                    stub -> stub.apply(request.toBuilder().setDryRun(true).build()));
+        } catch (CommandFailure failure) {
+            if (failure.rejection().isPresent() && !existingObjects().isEmpty()) {
+                throw nameInUse(List.of());
+            }
+            throw failure;
+        }
+    }
+
+    private static String describe(ObjectChange change) {
+        String object = EnumNames.lower(ObjectKind.class, change.getKindValue()) + " " + change.getName();
+        return change.getVerb() == ChangeVerb.CHANGE_VERB_CREATE
+                ? object + " does not exist"
+                : "%s would change: %s".formatted(object, String.join(", ", change.getDetailsList()));
+    }
+
+    private List<String> existingObjects() {
+        List<String> kinds = new ArrayList<>();
+        if (session.read(ObjectPages.listeners()).getListenersList().stream()
+                .anyMatch(listener -> listener.getName().equals(name))) {
+            kinds.add("listener");
+        }
+        if (session.read(ObjectPages.pools()).getPoolsList().stream()
+                .anyMatch(pool -> pool.getName().equals(name))) {
+            kinds.add("pool");
+        }
+        return kinds;
+    }
+
+    private CommandFailure nameInUse(List<String> differences) {
+        List<String> kinds = existingObjects();
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                kinds.size() == 1
+                        ? "rejected: %s '%s' exists already; nothing was changed".formatted(kinds.getFirst(), name)
+                        : "rejected: service '%s' exists already with other settings; nothing was changed"
+                                .formatted(name));
+        if (kinds.size() != 1) {
+            differences.stream().limit(5).forEach(difference -> lines.add("  " + difference));
+        }
+        lines.add("choose another name, or change the objects with 'lbctl listener', 'lbctl pool' and 'lbctl member'");
+        return new CommandFailure(ExitCode.FAILURE, lines);
+    }
+}

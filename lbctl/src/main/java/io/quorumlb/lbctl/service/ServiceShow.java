@@ -1,0 +1,89 @@
+package io.quorumlb.lbctl.service;
+
+import io.quorumlb.lbctl.listener.ServicesView;
+import io.quorumlb.lbctl.member.MembersView;
+import io.quorumlb.lbctl.output.Cell;
+import io.quorumlb.lbctl.output.ForwardingText;
+import io.quorumlb.lbctl.output.ListenerText;
+import io.quorumlb.lbctl.output.Page;
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.session.Session;
+import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
+import io.quorumlb.proto.v1.ListMembersRequest;
+import io.quorumlb.proto.v1.ListMembersResponse;
+import io.quorumlb.proto.v1.ListServicesRequest;
+import io.quorumlb.proto.v1.ListServicesResponse;
+import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.ServiceStatus;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Shows one service with its members. */
+@Command(
+        description = "Show a service and its members. JSON and YAML output contain the service's status; for the"
+                + " members, use 'lbctl member list'.",
+        footer = "lbctl service show web")
+public final class ServiceShow implements SessionCommand {
+    private static final int MEMBERS_MAX = 100;
+
+    @Parameters(paramLabel = "SERVICE", description = "Service name, which is the name of its listener.")
+    private String name = "";
+
+    /** Read together with the status, so that {@code --watch} refreshes both. */
+    private ListMembersResponse members = ListMembersResponse.getDefaultInstance();
+
+    @Override
+    public ExitCode run(Session session) {
+        session.show(this::read, this::show);
+        return ExitCode.SUCCESS;
+    }
+
+    private ListServicesResponse read(ControlServiceBlockingStub stub) {
+        ListServicesResponse all = stub.listServices(ListServicesRequest.getDefaultInstance());
+        ServiceStatus service = all.getServicesList().stream()
+                .filter(candidate -> candidate.getListener().getName().equals(name))
+                .findFirst()
+                .orElseThrow(() -> notFound(name));
+        members = stub.listMembers(ListMembersRequest.newBuilder()
+                .setPool(service.getListener().getPool())
+                .setPageSize(MEMBERS_MAX)
+                .build());
+        return all.toBuilder().clearServices().addServices(service).build();
+    }
+
+    /** Returns the error for an unknown service name. */
+    static CommandFailure notFound(String name) {
+        return new CommandFailure(
+                ExitCode.FAILURE, "service '%s' does not exist; see 'lbctl service list'".formatted(name));
+    }
+
+    private void show(ListServicesResponse response, Page page) {
+        ServiceStatus service = response.getServices(0);
+        Listener listener = service.getListener();
+        Cell state = ServicesView.state(service.getState());
+        page.line(
+                Cell.of("service %s is ".formatted(name)),
+                state,
+                Cell.of(": %d of %d members".formatted(service.getServing(), service.getWanted())));
+        service.getReasonsList().forEach(reason -> page.line(new Cell("  " + reason, state.tone())));
+        page.line("address: %s, %s"
+                .formatted(
+                        ListenerText.address(listener),
+                        service.getVipOwned()
+                                ? "owned by " + (service.getVipOwner().isEmpty() ? "no node" : service.getVipOwner())
+                                : "announced over BGP by %d of %d nodes"
+                                        .formatted(service.getNodes(), response.getNodes())));
+        page.line("pool: %s, forwarding %s"
+                .formatted(listener.getPool(), ForwardingText.name(service.getForwardingValue())));
+        if (listener.getMaxNewConnectionsPerSecond() != 0) {
+            page.line("limit: %d new connections per second and node"
+                    .formatted(listener.getMaxNewConnectionsPerSecond()));
+        }
+        new MembersView().show(members, page.blankLine());
+        if (!members.getNextPageToken().isEmpty()) {
+            page.line("for all members: lbctl member list --pool " + listener.getPool());
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.quorumlb.lbctl.service;
+
+import io.quorumlb.lbctl.output.EnumNames;
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.run.TimeBudget;
+import io.quorumlb.lbctl.session.Session;
+import io.quorumlb.proto.v1.Health;
+import io.quorumlb.proto.v1.HealthMonitor;
+import io.quorumlb.proto.v1.ListMembersRequest;
+import io.quorumlb.proto.v1.ListServicesRequest;
+import io.quorumlb.proto.v1.ListServicesResponse;
+import io.quorumlb.proto.v1.MemberStatus;
+import io.quorumlb.proto.v1.ServiceState;
+import io.quorumlb.proto.v1.ServiceStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Waits until a service is serving, and reports the reasons that persist meanwhile. */
+final class ServiceWait {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    /** A new service passes through several states within this time; they are not worth reporting. */
+    private static final Duration SETTLED = Duration.ofSeconds(3);
+
+    private final Session session;
+    private final String name;
+    private final Set<String> reported = new TreeSet<>();
+    private List<String> reasons = List.of();
+    private TimeBudget settling = new TimeBudget(SETTLED);
+
+    ServiceWait(Session session, String name) {
+        this.session = session;
+        this.name = name;
+    }
+
+    /**
+     * Returns success once all members serve. Without {@code --timeout}, gives up as soon as every node sees a member
+     * down, because that usually needs an operator.
+     */
+    ExitCode await(HealthMonitor monitor) {
+        Duration rise = Duration.ofMillis(monitor.getIntervalMillis()).multipliedBy(monitor.getRise());
+        ListServicesResponse last = session.pollUntil(
+                LIMIT.plus(rise),
+                stub -> stub.listServices(ListServicesRequest.getDefaultInstance()),
+                response -> find(response).filter(this::hasEnded).isPresent());
+        ServiceStatus service = find(last)
+                .orElseThrow(() -> new CommandFailure(
+                        ExitCode.UNKNOWN,
+                        "node %s does not list service %s: see 'lbctl status' and 'lbctl history'"
+                                .formatted(last.getAnsweredBy(), name)));
+        boolean serving = service.getState() == ServiceState.SERVICE_STATE_SERVING;
+        if (!serving) {
+            reportReasons();
+        }
+        session.report("service %s is %s: %d of %d members%s"
+                .formatted(
+                        name,
+                        EnumNames.lower(ServiceState.class, service.getStateValue()),
+                        service.getServing(),
+                        service.getWanted(),
+                        service.getVipOwner().isEmpty() ? "" : ", VIP on " + service.getVipOwner()));
+        if (!serving) {
+            session.report("the service stays configured and serves once this is fixed: see 'lbctl service show %s'"
+                    .formatted(name));
+        }
+        return serving ? ExitCode.SUCCESS : ExitCode.FAILURE;
+    }
+
+    private Optional<ServiceStatus> find(ListServicesResponse response) {
+        return response.getServicesList().stream()
+                .filter(service -> service.getListener().getName().equals(name))
+                .findFirst();
+    }
+
+    private boolean hasEnded(ServiceStatus service) {
+        if (service.getState() == ServiceState.SERVICE_STATE_SERVING) {
+            return true;
+        }
+        if (!service.getReasonsList().equals(reasons)) {
+            reasons = service.getReasonsList();
+            settling = new TimeBudget(SETTLED);
+        }
+        if (settling.remaining().isPositive()) {
+            return false;
+        }
+        reportReasons();
+        return !session.hasTimeout() && hasDownMember();
+    }
+
+    private void reportReasons() {
+        for (String reason : reasons) {
+            if (reported.add(reason)) {
+                session.report("%s: %s".formatted(name, reason));
+            }
+        }
+    }
+
+    private boolean hasDownMember() {
+        var request =
+                ListMembersRequest.newBuilder().setPool(name).setTroubled(true).build();
+        return session.query(stub -> stub.listMembers(request)).getMembersList().stream()
+                .map(MemberStatus::getObservationsList)
+                .anyMatch(observations -> !observations.isEmpty()
+                        && observations.stream().allMatch(seen -> seen.getHealth() == Health.HEALTH_DOWN));
+    }
+}

@@ -1,0 +1,76 @@
+package io.quorumlb.lbctl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.proto.v1.Forwarding;
+import io.quorumlb.proto.v1.ListListenersResponse;
+import io.quorumlb.proto.v1.ListMembersResponse;
+import io.quorumlb.proto.v1.ListPoolsResponse;
+import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.Pool;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+
+/** Checks the scripts of {@code pool member-setup}, and runs one in a new network namespace. */
+class MemberSetupTest {
+    private static CommandResult run(Forwarding mode, String options) {
+        try (var node = new FakeNode()) {
+            node.answers(
+                            "ListPools",
+                            ListPoolsResponse.newBuilder()
+                                    .addPools(Pool.newBuilder().setName("web").setForwarding(mode))
+                                    .build())
+                    .answers(
+                            "ListListeners",
+                            ListListenersResponse.newBuilder()
+                                    .addListeners(listener("192.0.2.50", "web", ""))
+                                    .addListeners(listener("192.0.2.51", "shop", "web"))
+                                    .addListeners(listener("192.0.2.52", "shop", ""))
+                                    .build())
+                    .answers("ListMembers", ListMembersResponse.getDefaultInstance())
+                    .answers("ListSegments", ObjectSamples.segments());
+            return CommandResult.at(node, "pool member-setup web " + options).endsWith(ExitCode.SUCCESS);
+        }
+    }
+
+    private static Listener.Builder listener(String vip, String pool, String fallback) {
+        return Listener.newBuilder().setVip(vip).setPool(pool).setFallbackPool(fallback);
+    }
+
+    private static Process inNewNamespace(String script) throws IOException {
+        return new ProcessBuilder("unshare", "--map-root-user", "--net", "sh", "-c", "PATH=$PATH:/usr/sbin\n" + script)
+                .redirectErrorStream(true)
+                .start();
+    }
+
+    @Test
+    void directScriptSetsTheSysctlsBeforeItAddsThePoolsVips() throws IOException, InterruptedException {
+        assumeTrue(inNewNamespace("ip link && sysctl -V").waitFor() == 0, "needs network namespaces, ip and sysctl");
+        String script = run(Forwarding.FORWARDING_DIRECT, "--vip 192.0.2.60").out();
+
+        // Twice, because operators repeat it after adding a VIP.
+        Process member = inNewNamespace(script + script + "ip -4 -brief address show dev lo");
+
+        String printed = new String(member.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(
+                "net.ipv4.conf.all.arp_ignore = 1 net.ipv4.conf.all.arp_announce = 2 ".repeat(2)
+                        + "lo DOWN 192.0.2.50/32 192.0.2.51/32 192.0.2.60/32 ",
+                printed.replaceAll("\\s+", " "));
+        assertTrue(script.indexOf("\nsysctl") < script.indexOf("\nip address"), script);
+    }
+
+    @Test
+    void permanentScriptInstallsAUnitWithTheSameOrder() {
+        run(Forwarding.FORWARDING_UNSPECIFIED, "--forwarding direct --permanent")
+                .writesGolden("member-setup-permanent.txt");
+    }
+
+    @Test
+    void natScriptChangesNoRouteByItself() {
+        run(Forwarding.FORWARDING_UNSPECIFIED, "").writesGolden("member-setup-nat.txt");
+    }
+}

@@ -1,0 +1,173 @@
+package io.quorumlb.lbctl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.Any;
+import com.google.rpc.ErrorInfo;
+import io.grpc.Status;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.ApplyResponse;
+import io.quorumlb.proto.v1.ChangeVerb;
+import io.quorumlb.proto.v1.GetClusterStatusResponse;
+import io.quorumlb.proto.v1.ListSegmentsResponse;
+import io.quorumlb.proto.v1.NodeReport;
+import io.quorumlb.proto.v1.NodeStatus;
+import io.quorumlb.proto.v1.ObjectChange;
+import io.quorumlb.proto.v1.Segment;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks the requests of {@code service create}, and its errors, in situations that a dev cluster cannot provide. */
+class ServiceCreateTest {
+    private static final String CREATE = "service create web 192.0.2.50:80 --wait committed ";
+
+    private static Segment segment(String name, String prefix, String router) {
+        return Segment.newBuilder()
+                .setName(name)
+                .setPrefix(prefix)
+                .setRouter(router)
+                .build();
+    }
+
+    private static FakeNode node(int featureLevel, Segment... segments) {
+        return new FakeNode()
+                .answers(
+                        "ListSegments",
+                        ListSegmentsResponse.newBuilder()
+                                .addAllSegments(List.of(segments))
+                                .build())
+                .answers(
+                        "GetClusterStatus",
+                        GetClusterStatusResponse.newBuilder()
+                                .setFeatureLevel(featureLevel)
+                                .addNodes(nodeAt("n1", 2))
+                                .addNodes(nodeAt("n2", featureLevel))
+                                .build());
+    }
+
+    private static NodeStatus.Builder nodeAt(String name, int featureLevel) {
+        return NodeStatus.newBuilder()
+                .setNode(name)
+                .setReport(NodeReport.newBuilder().setFeatureLevel(featureLevel));
+    }
+
+    /** Returns the response for a service with one member. */
+    private static ApplyResponse created(long revision) {
+        var response = ApplyResponse.newBuilder().setRevision(revision);
+        for (int i = 0; i < 3; i++) {
+            response.addChanges(ObjectChange.newBuilder().setVerb(ChangeVerb.CHANGE_VERB_CREATE));
+        }
+        return response.build();
+    }
+
+    private static List<ApplyRequest> applied(FakeNode node) {
+        return node.requests().stream()
+                .filter(ApplyRequest.class::isInstance)
+                .map(ApplyRequest.class::cast)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "192.0.2.50 192.0.2.21 | has no port; write for example 192.0.2.50:80",
+                "www:80 192.0.2.21 | VIP: ",
+                "192.0.2.50:80 server1:80 | MEMBER: ",
+                "192.0.2.50:80 192.0.2.21:0 | the port must be 1..65535",
+                "192.0.2.50:80 192.0.2.21 192.0.2.21:80 | 192.0.2.21:80 is given twice",
+                "192.0.2.50:80 a=192.0.2.21 a=192.0.2.22 | a is given twice",
+                "192.0.2.50:80 2001:db8::1 | must have the same address family",
+                "192.0.2.50:all 192.0.2.21 | needs a port for its health check",
+                "192.0.2.50:53 192.0.2.21 --protocol udp | a UDP service has no default health check",
+                "192.0.2.50:80 192.0.2.21 --forwarding dsr | is not one of [nat, source-nat, direct]"
+            })
+    void invalidArgumentsFailBeforeAnyRequest(String arguments, String message) {
+        try (var node = new FakeNode()) {
+            CommandResult.at(node, "service create web " + arguments)
+                    .endsWith(ExitCode.USAGE)
+                    .says(message);
+            assertEquals(List.of(), node.requests());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.1.0.5, rack", "192.0.2.21, lan", "203.0.113.7, lan", "203.0.113.7 --segment rack, rack"})
+    void memberGetsItsOwnSegmentOrElseTheRoutedSegmentOfTheVip(String member, String expected) {
+        try (var node =
+                node(2, segment("rack", "10.1.0.0/24", "10.1.0.1"), segment("lan", "192.0.2.0/24", "192.0.2.1"))) {
+            node.answers("Apply", created(4));
+            CommandResult.at(node, CREATE + member).endsWith(ExitCode.SUCCESS);
+            assertEquals(
+                    expected, applied(node).getLast().getSite().getMembers(0).getSegment());
+        }
+    }
+
+    @Test
+    void memberWithoutOneFittingSegmentIsRejectedWithTheRemedy() {
+        try (var none = node(2);
+                var unrouted = node(2, segment("lan", "192.0.2.0/24", ""));
+                var two = node(2, segment("a", "10.1.0.0/24", "10.1.0.1"), segment("b", "10.2.0.0/24", "10.2.0.1"))) {
+            Map.of(none, "has no segment", unrouted, "segment set lan --router", two, "with --segment")
+                    .forEach((node, message) -> CommandResult.at(node, CREATE + "203.0.113.7")
+                            .endsWith(ExitCode.FAILURE)
+                            .says(message));
+        }
+    }
+
+    @Test
+    void concurrentWriteRepeatsTheCheckBeforeTheWrite() {
+        var conflict = com.google.rpc.Status.newBuilder()
+                .setCode(Status.Code.ABORTED.value())
+                .setMessage("the configuration has changed")
+                .addDetails(Any.pack(ErrorInfo.newBuilder().setReason("CHANGED").build()));
+        try (var node = node(2, segment("lan", "192.0.2.0/24", ""))) {
+            node.answers("Apply", created(4))
+                    .fails("Apply", conflict.build())
+                    .answers("Apply", created(5))
+                    .answers("Apply", created(6));
+
+            CommandResult.at(node, CREATE + "192.0.2.21").endsWith(ExitCode.SUCCESS);
+
+            assertEquals(
+                    List.of("dry run", "expects 4", "dry run", "expects 5"),
+                    applied(node).stream()
+                            .map(request -> request.getDryRun()
+                                    ? "dry run"
+                                    : "expects " + request.getOptions().getExpectedRevision())
+                            .toList());
+        }
+    }
+
+    /** An older node would ignore the field and report success. */
+    @ParameterizedTest
+    @CsvSource({
+        CREATE + "192.0.2.21, Pool.forwarding",
+        "pool create web --forwarding direct, Pool.forwarding",
+        "pool create web --probe-address member, HealthMonitor.address",
+        "listener create web 192.0.2.50:80 --pool web --connection-rate 9, Listener.max_new_connections_per_second",
+        "segment create lan 192.0.2.0/24 --router 192.0.2.1, Segment.router"
+    })
+    void newFieldIsNeverSentToAClusterWithAnOlderNode(String line, String field) {
+        try (var node = node(1, segment("lan", "192.0.2.0/24", ""))) {
+            CommandResult.at(node, line)
+                    .endsWith(ExitCode.FAILURE)
+                    .says(field + " needs feature level 2, but the cluster is at level 1: upgrade or start n2 first");
+            assertEquals(List.of(), node.requestIds());
+        }
+    }
+
+    @Test
+    void natServiceNeedsNoNewFeatureLevel() {
+        try (var node = node(1, segment("rack", "10.1.0.0/24", ""))) {
+            node.answers("Apply", created(4));
+            CommandResult.at(node, CREATE + "10.1.0.5 --forwarding nat")
+                    .endsWith(ExitCode.SUCCESS)
+                    .says("must route its replies through the nodes");
+        }
+    }
+}
