@@ -83,13 +83,20 @@ final class ConntrackZoneControl {
             configure(control, acquired);
         }
         for (int zone : without(acquired, clean)) {
-            flows.flushZone(zone);
+            // On the kernel datapath, source NAT connections outlive a restart of the switch and the controller.
+            if (!isSourceNat(zone)) {
+                flows.flushZone(zone);
+            }
             clean.add(zone);
         }
         SortedSet<Integer> released = without(before, after);
         // Cleared here because the change may be committed without reaching end().
         clean.removeAll(released);
         return new Change(next, released);
+    }
+
+    private boolean isSourceNat(int zone) {
+        return zone == zones.clientSide() || zone == zones.memberSide();
     }
 
     /** Flushes the zones that a committed change has released. */
@@ -182,11 +189,11 @@ final class ConntrackZoneControl {
     }
 
     /** From Open vSwitch 3.3, this command is rejected once the database has a limit for any zone of the datapath. */
-    private static void setLimits(UnixControl control, String datapath, SortedSet<Integer> acquired) {
+    private void setLimits(UnixControl control, String datapath, SortedSet<Integer> acquired) {
         try {
             for (int zone : acquired) {
-                var _ = control.call(
-                        "dpctl/ct-set-limits", datapath, "zone=%d,limit=%d".formatted(zone, TrackedConnections.MAX));
+                int limit = isSourceNat(zone) ? TrackedConnections.SOURCE_NAT_MAX : TrackedConnections.MAX;
+                var _ = control.call("dpctl/ct-set-limits", datapath, "zone=%d,limit=%d".formatted(zone, limit));
             }
         } catch (UnixControlException failed) {
             LOG.warn(

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.install;
 
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.flow.Action;
@@ -83,7 +84,9 @@ final class IcmpErrorForwarder {
     }
 
     private static Stream<ServedMember> members(SwitchIntent intent, PacketPath path) {
+        // With source NAT the switch translates the errors of known connections, and the others concern no member.
         return intent.pool(path.pool().orElse(0)).stream()
+                .filter(pool -> pool.forwarding() != Forwarding.SOURCE_NAT)
                 .flatMap(pool -> pool.members().stream().filter(member -> hasSlot(pool, member.id(), path)));
     }
 

@@ -92,7 +92,7 @@ public final class OvsDatapath implements Datapath {
             ConntrackZones zones,
             SwitchWatcher watcher,
             Supplier<Optional<SwitchIntent>> intent) {
-        this.packetInHandler = new PacketInHandler(owner, intent);
+        this.packetInHandler = new PacketInHandler(owner, zones, intent);
         this.bridge = bridge;
         this.zoneManager = new ConntrackZoneControl(bridge, zones);
         this.owner = owner;

@@ -1,8 +1,10 @@
 package io.quorumlb.ovs.install;
 
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.openflow.OutgoingFrame;
+import io.quorumlb.ovs.openflow.PacketInResponse;
 import io.quorumlb.ovs.packet.RejectResponder;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
@@ -11,20 +13,22 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
-/** Handles packet-ins: rejects clients of empty pools, forwards ICMP errors and responds to neighbour solicitations. */
+/** Handles packet-ins: rejects clients of empty pools, forwards ICMP errors, responds to neighbour solicitations and releases source NAT connections. */
 final class PacketInHandler {
     private final CookieOwner owner;
+    private final ConntrackZones zones;
     private final Supplier<Optional<SwitchIntent>> intent;
     private final LongAdder rejections = new LongAdder();
     private final LongAdder errorsForwarded = new LongAdder();
 
-    PacketInHandler(CookieOwner owner, Supplier<Optional<SwitchIntent>> intent) {
+    PacketInHandler(CookieOwner owner, ConntrackZones zones, Supplier<Optional<SwitchIntent>> intent) {
         this.owner = owner;
+        this.zones = zones;
         this.intent = intent;
     }
 
     /** Returns the frames to send in response to a packet-in. */
-    List<OutgoingFrame> handle(IncomingFrame packet) {
+    List<? extends PacketInResponse> handle(IncomingFrame packet) {
         long cookie = packet.cookie();
         if (!owner.owns(cookie)) {
             return List.of();
@@ -35,6 +39,15 @@ final class PacketInHandler {
                     .orElse(List.of());
             errorsForwarded.add(forwarded.isEmpty() ? 0 : 1);
             return forwarded;
+        }
+        if (Cookie.isKind(cookie, Cookie.Kind.RELEASE)) {
+            return SourceNatResponder.release(packet, zones);
+        }
+        if (Cookie.isKind(cookie, Cookie.Kind.ICMP_REPAIR)) {
+            List<OutgoingFrame> repaired =
+                    SourceNatResponder.repair(packet).stream().toList();
+            errorsForwarded.add(repaired.size());
+            return repaired;
         }
         if (Cookie.isKind(cookie, Cookie.Kind.SOLICITATION)) {
             return intent

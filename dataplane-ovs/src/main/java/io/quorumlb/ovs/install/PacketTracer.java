@@ -5,10 +5,12 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.openflow.OpenFlowException;
 import io.quorumlb.ovs.pipeline.PacketPath;
+import io.quorumlb.ovs.pipeline.SourceNatFlows;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.TraceReader;
 import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -26,6 +28,8 @@ public final class PacketTracer {
 
     /** Keeps the hash non-zero: the slot is its lowest bits, and 0 means "not computed yet". */
     private static final int HASHED = 1 << 30;
+
+    private static final int CONNTRACK_PASSES_MAX = 8;
 
     private final OvsBridge bridge;
 
@@ -47,8 +51,13 @@ public final class PacketTracer {
         // Any source MAC address works: no hash reads it.
         MacAddress router = intent.nextHop(tuple.source().family()).orElse(own);
         try (var control = UnixControl.open(bridge.controlSocket(), bridge.timeout())) {
-            String packet = "in_port=" + port.number() + "," + flowSyntax(tuple, router, own);
-            String output = control.call("ofproto/trace", bridge.name(), packet);
+            String packet = "in_port=%d,%s=%d,%s"
+                    .formatted(
+                            port.number(),
+                            SourceNatFlows.STAGE.ovsName(),
+                            SourceNatFlows.TRACED,
+                            flowSyntax(tuple, router, own));
+            String output = trace(control, packet);
             PacketPath traced = TraceReader.read(output);
             Matcher group = GROUP.matcher(output);
             if (!group.find()) {
@@ -61,8 +70,7 @@ public final class PacketTracer {
             }
             int slot = slots.getFirst();
             // A packet-out that starts at the slot would not work: the switch does not trace it through conntrack.
-            PacketPath rest = TraceReader.read(
-                    control.call("ofproto/trace", bridge.name(), "%s,dp_hash=%#x".formatted(packet, HASHED | slot)));
+            PacketPath rest = TraceReader.read(trace(control, "%s,dp_hash=%#x".formatted(packet, HASHED | slot)));
             return new PacketPath(
                     traced.listener(),
                     traced.slotSet(),
@@ -78,6 +86,15 @@ public final class PacketTracer {
                     "cannot trace on bridge " + bridge.name() + ": " + failed.getMessage(),
                     failed);
         }
+    }
+
+    /** A trace does not consult conntrack. It is told that the connection is new and that translations succeed. */
+    private String trace(UnixControl control, String packet) throws UnixControlException {
+        List<String> arguments = new ArrayList<>(List.of(bridge.name(), packet));
+        for (int i = 0; i < CONNTRACK_PASSES_MAX; i++) {
+            arguments.addAll(List.of("--ct-next", "trk,new,snat,dnat"));
+        }
+        return control.call("ofproto/trace", arguments.toArray(String[]::new));
     }
 
     /** Formats a packet in {@code ovs-ofctl} syntax. */

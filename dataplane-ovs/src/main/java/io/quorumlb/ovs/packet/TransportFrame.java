@@ -3,6 +3,7 @@ package io.quorumlb.ovs.packet;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
+import java.util.Optional;
 
 /**
  * An Ethernet frame with the first packet of a TCP connection or an empty UDP datagram, untagged.
@@ -41,6 +42,27 @@ public record TransportFrame(
         if (protocol != TCP && protocol != UDP) {
             throw new IllegalArgumentException("protocol must be 6 or 17, got " + protocol);
         }
+    }
+
+    /** Returns the addresses and ports of a received TCP or UDP packet; empty for any other frame. */
+    public static Optional<TransportFrame> parse(byte[] frame) {
+        return ReceivedPacket.parse(frame)
+                .filter(packet -> (packet.protocol() == TCP || packet.protocol() == UDP)
+                        && packet.transportLength() >= UDP_BYTES
+                        && packet.transportAt() + UDP_BYTES <= frame.length)
+                .map(packet -> new TransportFrame(
+                        mac(packet, 0),
+                        mac(packet, 6),
+                        IpAddress.ofBytes(packet.source()),
+                        IpAddress.ofBytes(packet.destination()),
+                        packet.protocol(),
+                        packet.uint16(packet.transportAt()),
+                        packet.uint16(packet.transportAt() + 2)));
+    }
+
+    private static MacAddress mac(ReceivedPacket packet, int at) {
+        return new MacAddress(
+                (long) packet.uint16(at) << 32 | (long) packet.uint16(at + 2) << 16 | packet.uint16(at + 4));
     }
 
     /** Returns the frame with its checksums, without check sequence and padding. */

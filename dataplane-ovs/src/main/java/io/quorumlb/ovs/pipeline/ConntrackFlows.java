@@ -31,8 +31,8 @@ final class ConntrackFlows {
     static final int FROM_OTHER_SIDE = 0x08;
 
     private static final int ASK = 110;
-    private static final int LEAVING = 92;
-    private static final int OLDER = 91;
+    static final int LEAVING = 92;
+    static final int OLDER = 91;
 
     final DatapathType datapath;
     private final ConntrackZones zones;
@@ -58,7 +58,8 @@ final class ConntrackFlows {
 
     /** Returns true if a flow of this key takes packets that go to a member because they did so before the handover. */
     static boolean isOlder(FlowKey key) {
-        return key.table() == PipelineTable.HANDOVER.id() && (key.priority() == OLDER || key.priority() == LEAVING);
+        return (key.table() == PipelineTable.HANDOVER.id() || key.table() == PipelineTable.DRAIN.id())
+                && (key.priority() == OLDER || key.priority() == LEAVING);
     }
 
     Match untracked() {

@@ -85,7 +85,21 @@ public final class Cookie {
         /** Evaluates another node's claim to a VIP. */
         CLAIM(0x20),
         /** A counted drop: a request for a VIP that this node has yielded to a higher ownership revision. */
-        YIELD(0x21);
+        YIELD(0x21),
+        /** Tracks and translates a source NAT connection. */
+        SOURCE_NAT(0x28),
+        /** A counted drop: source NAT found no free port. */
+        NO_SOURCE_PORT(0x29),
+        /** A counted drop: the conntrack zone of source NAT is full. */
+        CONNTRACK_FULL(0x2a),
+        /** A counted drop: the packet belongs to no source NAT connection and cannot open one. */
+        NO_CONNECTION(0x2b),
+        /** A packet of a connection whose member is down or deleted; the controller deletes its entries. */
+        RELEASE(0x2c),
+        /** Passes a packet to the node that has its connection. */
+        PEER(0x2d),
+        /** A translated ICMPv6 error, which the controller repairs. */
+        ICMP_REPAIR(0x2e);
 
         private final int code;
 

@@ -10,14 +10,14 @@ import io.quorumlb.ovs.flow.Match;
  * once when its client ends it. Nobody else knows their number without stopping the switch to read its whole tracker.
  */
 final class DrainCounterFlows {
-    private static final int ENDED = 94;
-    private static final int HEARD = 93;
+    static final int ENDED = 94;
+    static final int HEARD = 93;
 
-    private static final int RST = 0x04;
-    private static final long OVER = HandoverOfTcp.OVER;
+    static final int RST = 0x04;
+    static final long OVER = HandoverOfTcp.OVER;
 
     /** In a connection's mark: it is among those that were heard and have not ended. */
-    private static final long COUNTED = 1L << 28;
+    static final long COUNTED = 1L << 28;
 
     private DrainCounterFlows() {}
 

@@ -30,6 +30,12 @@ public enum DropCause {
     NO_SEGMENT,
     /** The pool is empty and the listener rejects clients. */
     REJECTED,
+    /** Source NAT found no free port for the member, or the node has no source address in the member's segment. */
+    NO_SOURCE_PORT,
+    /** The conntrack zone of source NAT is full. */
+    CONNTRACK_FULL,
+    /** The packet belongs to no source NAT connection and cannot open one. */
+    NO_CONNECTION,
     /** A table missed although it should always match. This is a bug. */
     DEFECT;
 
@@ -53,6 +59,10 @@ public enum DropCause {
                     CLAIM,
                     HANDOVER,
                     ASKED_VIP,
+                    SOURCE_NAT,
+                    RELEASE,
+                    PEER,
+                    ICMP_REPAIR,
                     FINGERPRINT,
                     MARKER -> Optional.empty();
             case FRAGMENT -> Optional.of(FRAGMENT);
@@ -64,6 +74,9 @@ public enum DropCause {
             case NO_MAC -> Optional.of(NO_MAC);
             case NOT_OURS, YIELD -> Optional.of(NOT_OURS);
             case ICMP -> Optional.of(ICMP);
+            case NO_SOURCE_PORT -> Optional.of(NO_SOURCE_PORT);
+            case CONNTRACK_FULL -> Optional.of(CONNTRACK_FULL);
+            case NO_CONNECTION -> Optional.of(NO_CONNECTION);
             case MISS -> Optional.of(ofMiss(Cookie.object(cookie)));
         });
     }
@@ -75,8 +88,9 @@ public enum DropCause {
                     case INGRESS -> NOT_IP;
                     case CLAIM_SENDER, CLAIM_REVISION -> NOT_OURS;
                     case SLOT_FUNCTION -> NO_GENERATION;
-                    case UN_DNAT -> NO_REPLY;
-                    case EGRESS -> NO_SEGMENT;
+                    case UN_DNAT, MEMBER_REPLY, CLIENT_REPLY -> NO_REPLY;
+                    case RETURNED, KNOWN_MEMBER -> NO_CONNECTION;
+                    case EGRESS, CLIENT_HOP -> NO_SEGMENT;
                     case YIELD,
                             LISTENER,
                             SLOTS,
@@ -88,6 +102,15 @@ public enum DropCause {
                             RETURN_EGRESS,
                             ECHO,
                             ADVERTISEMENT,
+                            CONNECTION,
+                            FROM_PEER,
+                            UNKNOWN_CONNECTION,
+                            NEW_CONNECTION,
+                            DRAIN,
+                            RELEASE,
+                            SOURCE,
+                            PORT_CHECK,
+                            TRANSLATED,
                             FINGERPRINT,
                             MARKER -> DEFECT;
                 };

@@ -125,13 +125,18 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
     }
 
     private static FlowCounterKey dropped(DropCause cause, Flow flow) {
-        int member = cause == DropCause.NO_MAC ? Cookie.object(flow.cookie()) : 0;
+        int member = cause == DropCause.NO_MAC || cause == DropCause.NO_SOURCE_PORT ? Cookie.object(flow.cookie()) : 0;
         return new Dropped(cause, flow.key().table(), Cookie.pool(flow.cookie()), member);
     }
 
     private static Optional<Reply> reply(Flow flow) {
-        Optional<IpAddress> vip = Optional.empty();
         Match match = flow.key().match();
+        // With source NAT, conntrack has already written the VIP, and the flow matches it.
+        Optional<IpAddress> vip = flow.key().table() != PipelineTable.CLIENT_REPLY.id()
+                ? Optional.empty()
+                : match.term(Field.IPV4_SRC)
+                        .<IpAddress>map(term -> new Ipv4Address((int) term.value()))
+                        .or(() -> match.term(Field.IPV6_SRC).map(term -> new Ipv6Address(term.high(), term.value())));
         int protocol =
                 match.term(Field.IP_PROTO).map(term -> (int) term.value()).orElse(0);
         int port = match.term(Field.TCP_SRC)

@@ -9,13 +9,13 @@ import java.util.List;
  * The flows of one forwarding mode. They take a request from table 13, where {@code reg2} holds the member and {@code
  * reg3} the listener, and handle its replies. A mode adds its own flows to table 0 and the miss flows of its own tables.
  */
-sealed interface ForwardingFlows permits NatFlows {
+sealed interface ForwardingFlows permits NatFlows, SourceNatFlows {
     /** Returns the builder that adds a mode's flows to the list. */
     static ForwardingFlows of(Forwarding mode, SwitchIntent intent, FlowList flows) {
         return switch (mode) {
             case NAT -> new NatFlows(intent, flows);
 
-            case SOURCE_NAT -> throw new IllegalArgumentException("source_nat pools have no flows");
+            case SOURCE_NAT -> new SourceNatFlows(intent, flows);
 
             case DIRECT -> throw new IllegalArgumentException("direct pools have no flows");
         };

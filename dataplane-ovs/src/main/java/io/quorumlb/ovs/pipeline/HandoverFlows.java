@@ -34,7 +34,7 @@ final class HandoverFlows {
 
     /** Returns true if a listener among these wants the flows of a pool to be remembered at all times. */
     static boolean always(ServedPool pool, List<ServedListener> listeners) {
-        return pool.handover().isPresent() && listeners.stream().anyMatch(ServedListener::remembered);
+        return pool.slotHandover().isPresent() && listeners.stream().anyMatch(ServedListener::remembered);
     }
 
     /** Adds a pool's rows, if slots of it change hands or its flows are remembered. */
@@ -44,7 +44,7 @@ final class HandoverFlows {
             DatapathType datapath,
             ConntrackZones zones,
             FlowList flows) {
-        pool.handover()
+        pool.slotHandover()
                 .ifPresent(handover -> pool.members().stream()
                         .map(member -> member.address().family())
                         .distinct()

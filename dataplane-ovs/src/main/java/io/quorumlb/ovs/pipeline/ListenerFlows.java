@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.PortRange;
@@ -11,6 +12,7 @@ import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -56,10 +58,22 @@ final class ListenerFlows {
 
     private static void add(
             SwitchIntent intent, ServedListener listener, SortedMap<Integer, Integer> depths, FlowList flows) {
-        listener(listener, SlotSets.activeSet(intent, listener), depths.getOrDefault(listener.id(), 0), flows);
+        listener(listener, instructions(intent, listener), depths.getOrDefault(listener.id(), 0), flows);
     }
 
-    private static void listener(ServedListener listener, int slots, int depth, FlowList flows) {
+    private static Instruction[] instructions(SwitchIntent intent, ServedListener listener) {
+        int slots = SlotSets.activeSet(intent, listener);
+        PipelineTable next = SlotSets.nextTable(slots);
+        List<Action> actions = new ArrayList<>(
+                List.of(new Action.SetField(Field.REG0, slots), new Action.SetField(Field.REG3, listener.id())));
+        if (intent.forwardingOf(listener) != Forwarding.SOURCE_NAT) {
+            return new Instruction[] {new Instruction.ApplyActions(actions), Pipeline.goTo(next)};
+        }
+        actions.addAll(SourceNatFlows.lookUp(intent, next));
+        return new Instruction[] {new Instruction.ApplyActions(actions)};
+    }
+
+    private static void listener(ServedListener listener, Instruction[] instructions, int depth, FlowList flows) {
         IpAddress vip = listener.vip();
         IpFamily family = vip.family();
         switch (listener.traffic()) {
@@ -69,7 +83,7 @@ final class ListenerFlows {
                 for (PortBlocks.Block block : PortBlocks.of(first, last)) {
                     addFlow(
                             listener,
-                            slots,
+                            instructions,
                             priority,
                             toVip.with(Headers.destinationPort(transport), block.port(), block.mask()),
                             flows);
@@ -78,24 +92,23 @@ final class ListenerFlows {
             case Traffic.AllPorts(Protocol transport) ->
                 addFlow(
                         listener,
-                        slots,
+                        instructions,
                         TrafficPriority.ALL_PORTS,
                         Headers.to(Headers.transport(family, transport), vip),
                         flows);
             case Traffic.Everything() ->
-                addFlow(listener, slots, TrafficPriority.EVERYTHING, Headers.to(Headers.ip(family), vip), flows);
+                addFlow(listener, instructions, TrafficPriority.EVERYTHING, Headers.to(Headers.ip(family), vip), flows);
         }
     }
 
-    private static void addFlow(ServedListener listener, int slots, int priority, Match match, FlowList flows) {
+    private static void addFlow(
+            ServedListener listener, Instruction[] instructions, int priority, Match match, FlowList flows) {
         flows.add(
                 PipelineTable.LISTENER,
                 priority,
                 match,
                 Cookie.of(Cookie.Kind.LISTENER, listener.poolId(), listener.id()),
-                Instruction.ApplyActions.of(
-                        new Action.SetField(Field.REG0, slots), new Action.SetField(Field.REG3, listener.id())),
-                Pipeline.goTo(SlotSets.nextTable(slots)));
+                instructions);
     }
 
     /** A listener's port range. */

@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
 import io.quorumlb.maglev.SlotTable;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Traffic;
@@ -56,7 +57,8 @@ final class PathPrediction {
                 .filter(known -> known.id() == owner)
                 .filter(known -> intent.segments().containsKey(known.segment()))
                 .findFirst();
-        Optional<ServedMember> reached = member.filter(known -> known.mac().isPresent());
+        Optional<ServedMember> reached =
+                member.filter(known -> known.mac().isPresent() && hasSource(intent, pool, known));
         return new PacketPath(
                 OptionalInt.of(listener.id()),
                 OptionalInt.of(set),
@@ -64,7 +66,7 @@ final class PathPrediction {
                 owner == SlotTable.NO_OWNER ? OptionalInt.empty() : OptionalInt.of(owner),
                 reached.map(known -> port(intent, known)).orElseGet(OptionalInt::empty),
                 reached.flatMap(ServedMember::mac),
-                reached.isPresent() ? "" : dropReason(owner, member),
+                reached.isPresent() ? "" : dropReason(intent, pool, owner, member),
                 PacketPath.Source.PREDICTED);
     }
 
@@ -73,7 +75,7 @@ final class PathPrediction {
         if (tuple.protocol() != Tuple.UDP || set != pool.id() || pool.table().owner(slot) == SlotTable.NO_OWNER) {
             return Optional.empty();
         }
-        return pool.handover()
+        return pool.slotHandover()
                 .filter(Handover::learning)
                 .map(handover -> handover.previousOwner(slot))
                 .filter(previous -> previous != SlotTable.NO_OWNER);
@@ -86,13 +88,25 @@ final class PathPrediction {
                 : OptionalInt.of(segment.port().number());
     }
 
-    private static String dropReason(int owner, Optional<ServedMember> member) {
+    private static boolean hasSource(SwitchIntent intent, ServedPool pool, ServedMember member) {
+        SegmentPort segment = intent.segments().get(member.segment());
+        return pool.forwarding() != Forwarding.SOURCE_NAT
+                || (segment != null
+                        && segment.sources().stream()
+                                .anyMatch(source ->
+                                        source.family() == member.address().family()));
+    }
+
+    private static String dropReason(SwitchIntent intent, ServedPool pool, int owner, Optional<ServedMember> member) {
         if (owner == SlotTable.NO_OWNER) {
             return "the slot has no owner";
         }
-        return member.isPresent()
+        if (member.isEmpty()) {
+            return "this node has no port in the member's segment";
+        }
+        return hasSource(intent, pool, member.get())
                 ? "the member's MAC address is unresolved"
-                : "this node has no port in the member's segment";
+                : "this node has no source address in the member's segment";
     }
 
     private static PacketPath dropped(OptionalInt listener, OptionalInt slotSet, String reason) {

@@ -63,7 +63,11 @@ public final class Pipeline {
         ResponderFlows.addShared(pipeline.flows);
         ListenerFlows.add(intent, pipeline.flows);
         HandoverFlows.shared(pipeline.flows);
-        modes(intent).forEach(mode -> pipeline.flowsOf(mode).addShared());
+        SortedSet<Forwarding> modes = modes(intent);
+        modes.forEach(mode -> pipeline.flowsOf(mode).addShared());
+        if (modes.size() > 1) {
+            SourceNatReplyFlows.addRelays(intent, pipeline.flows);
+        }
         SlotFunctions.fingerprint().forEach(pipeline.flows::add);
         intent.pools().forEach(pipeline::addPool);
         pipeline.addSharedPortMisses();
@@ -137,6 +141,7 @@ public final class Pipeline {
     private static SortedSet<Forwarding> modes(SwitchIntent intent) {
         SortedSet<Forwarding> used = new TreeSet<>(List.of(Forwarding.NAT));
         intent.pools().forEach(pool -> used.add(pool.forwarding()));
+        intent.listeners().forEach(listener -> used.add(listener.forwarding()));
         return used;
     }
 

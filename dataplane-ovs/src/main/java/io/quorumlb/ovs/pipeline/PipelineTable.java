@@ -43,6 +43,34 @@ public enum PipelineTable {
     ADVERTISEMENT(33),
     /** Reports the slot of a probe packet to the controller. */
     FINGERPRINT(40),
+    /** Source NAT: separates known connections from unknown ones. */
+    CONNECTION(50),
+    /** Source NAT: recognises packets that a peer has passed on. */
+    FROM_PEER(51),
+    /** Source NAT: passes a packet to the peers that may know its connection. */
+    UNKNOWN_CONNECTION(52),
+    /** Source NAT: restores a packet that no peer knows. */
+    RETURNED(53),
+    /** Source NAT: sends a first packet on to the slot function. */
+    NEW_CONNECTION(54),
+    /** Source NAT: counts the connections of draining members. */
+    DRAIN(55),
+    /** Source NAT: translates the destination of a known connection, or releases it. */
+    KNOWN_MEMBER(56),
+    /** Source NAT: reports the member side of a released connection. */
+    RELEASE(57),
+    /** Source NAT: translates the source. */
+    SOURCE(58),
+    /** Source NAT: detects port exhaustion on the kernel datapath. */
+    PORT_CHECK(59),
+    /** Source NAT: passes only translated packets. */
+    TRANSLATED(60),
+    /** Source NAT: passes replies of known connections to the client side. */
+    MEMBER_REPLY(62),
+    /** Source NAT: counts replies and finds the client. */
+    CLIENT_REPLY(63),
+    /** Source NAT: sends a reply to the client or its router. */
+    CLIENT_HOP(64),
     /** Shows which generation the switch holds; no packet reaches it. */
     MARKER(250);
 

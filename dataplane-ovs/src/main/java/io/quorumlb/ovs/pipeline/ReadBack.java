@@ -141,9 +141,13 @@ public final class ReadBack {
      * absent.
      */
     public static SortedMap<IpFamily, MacAddress> nextHopMacs(Collection<Flow> flows) {
+        return destinationMacs(flows, flow -> flow.key().table() == PipelineTable.RETURN_EGRESS.id());
+    }
+
+    private static SortedMap<IpFamily, MacAddress> destinationMacs(Collection<Flow> flows, Predicate<Flow> selected) {
         SortedMap<IpFamily, MacAddress> macs = new TreeMap<>();
         for (Flow flow : flows) {
-            if (flow.key().table() == PipelineTable.RETURN_EGRESS.id()) {
+            if (selected.test(flow)) {
                 written(flow, Field.ETH_DST)
                         .ifPresent(mac -> macs.put(
                                 matched(flow, Field.ETH_TYPE).equals(OptionalInt.of(Headers.ETH_TYPE_IPV6))
@@ -153,6 +157,14 @@ public final class ReadBack {
             }
         }
         return Collections.unmodifiableSortedMap(macs);
+    }
+
+    /** Returns the installed MAC address of the router to which source NAT sends replies on a port, by family. */
+    public static SortedMap<IpFamily, MacAddress> replyRouterMacs(Collection<Flow> flows, int port) {
+        return destinationMacs(
+                flows,
+                flow -> flow.key().table() == PipelineTable.CLIENT_HOP.id()
+                        && matched(flow, SourceNatState.OUT_PORT).equals(OptionalInt.of(port)));
     }
 
     private static OptionalInt matched(Flow flow, Field field) {

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Traffic;
@@ -24,6 +25,7 @@ public record ReplySource(IpAddress address, int port) {
      */
     public static List<ReplySource> of(SwitchIntent intent, int protocol, IpAddress member, int port) {
         List<ServedListener> matching = intent.pools().stream()
+                .filter(pool -> pool.forwarding() == Forwarding.NAT)
                 .flatMap(pool -> pool.members().stream()
                         .filter(known -> known.address().equals(member))
                         .flatMap(known -> intent.listeners().stream()

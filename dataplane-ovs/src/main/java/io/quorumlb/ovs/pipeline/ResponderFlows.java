@@ -12,6 +12,7 @@ import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Flows that respond to ARP requests, neighbour solicitations (multicast or unicast) and echo requests for VIPs and
@@ -28,7 +29,7 @@ final class ResponderFlows {
     private static final int ERROR_BYTES = 1500;
 
     /** A client behind a link with a small MTU causes one error per connection, or per path. */
-    private static final Meter ERROR_METER = new Meter(0x5156, 500, 200);
+    static final Meter ERROR_METER = new Meter(0x5156, 500, 200);
 
     /** Includes the Ethernet header and the link-layer option. A router solicits every half minute. */
     private static final int SOLICITATION_BYTES = 128;
@@ -233,21 +234,30 @@ final class ResponderFlows {
 
     /** Errors go to the controller because the switch cannot parse the quoted packet. */
     private static void addIcmpErrors(PipelineTable table, int priority, IpFamily family, FlowList flows) {
-        int[] types = switch (family) {
-            // Unreachable (including fragmentation needed), time exceeded, parameter problem.
-            case IPV4 -> new int[] {3, 11, 12};
-            // Unreachable, too big, time exceeded, parameter problem.
-            case IPV6 -> new int[] {1, 2, 3, 4};
-        };
-        for (int type : types) {
+        for (Match error : errors(family)) {
             flows.add(
                     table,
                     priority,
-                    Headers.icmp(family).with(icmpType(family), type),
+                    error,
                     Cookie.of(Cookie.Kind.ICMP_ERROR, 0, 0),
-                    Instruction.ApplyActions.of(
-                            new Action.ToMeter(ERROR_METER.id()), new Action.Controller(ERROR_BYTES)));
+                    new Instruction.ApplyActions(errorToController()));
         }
+    }
+
+    /** Returns one match for each type of ICMP error. */
+    static List<Match> errors(IpFamily family) {
+        IntStream types = switch (family) {
+            // Unreachable (including fragmentation needed), time exceeded, parameter problem.
+            case IPV4 -> IntStream.of(3, 11, 12);
+            // Unreachable, too big, time exceeded, parameter problem.
+            case IPV6 -> IntStream.of(1, 2, 3, 4);
+        };
+        return types.mapToObj(type -> Headers.icmp(family).with(icmpType(family), type))
+                .toList();
+    }
+
+    static List<Action> errorToController() {
+        return List.of(new Action.ToMeter(ERROR_METER.id()), new Action.Controller(ERROR_BYTES));
     }
 
     private static void addEcho(IpFamily family, FlowList flows) {

@@ -65,7 +65,7 @@ public final class SlotSets {
 
     /** Returns all meters that our flows may use. */
     public static List<Meter> meters() {
-        return Stream.concat(Stream.of(REJECT_METER), ResponderFlows.meters().stream())
+        return Stream.concat(Stream.of(REJECT_METER, SourceNatFlows.RELEASE_METER), ResponderFlows.meters().stream())
                 .toList();
     }
 
@@ -95,7 +95,7 @@ public final class SlotSets {
     /** Adds the slot sets of a pool that its listeners can use. */
     static void add(ServedPool pool, List<ServedListener> listeners, FlowList flows) {
         boolean always = HandoverFlows.always(pool, listeners);
-        add(pool.id(), Cookie.Kind.SLOT, pool.id(), pool.table(), pool.handover(), always, flows);
+        add(pool.id(), Cookie.Kind.SLOT, pool.id(), pool.table(), pool.slotHandover(), always, flows);
         pool.failOpen()
                 .ifPresent(table -> add(
                         pool.id(), Cookie.Kind.FAIL_OPEN, failOpen(pool.id()), table, Optional.empty(), false, flows));

@@ -103,6 +103,11 @@ public record SwitchIntent(
         return pools.stream().filter(pool -> pool.id() == id).findFirst();
     }
 
+    /** Returns the mode in which a listener's packets are forwarded: that of its pool, if the pool is served. */
+    public Forwarding forwardingOf(ServedListener listener) {
+        return pool(listener.poolId()).map(ServedPool::forwarding).orElse(listener.forwarding());
+    }
+
     /** Returns the MAC address of a family's next-hop router, if it is resolved. */
     public Optional<MacAddress> nextHop(IpFamily family) {
         return Optional.ofNullable(nextHops.get(family));
@@ -266,6 +271,8 @@ public record SwitchIntent(
      * @param fallback ID of the fallback pool, if any
      * @param remembered whether the switch tracks its UDP flows at all times
      * @param connectionRate the limit on new connections per second at this node; 0 for none
+     * @param forwarding the configured mode of its pool. While the pool is not served, it keeps the mode's shared flows
+     *     installed for the pool's old flows
      */
     public record ServedListener(
             int id,
@@ -276,7 +283,8 @@ public record SwitchIntent(
             EmptyPolicy whenEmpty,
             Optional<Integer> fallback,
             boolean remembered,
-            int connectionRate) {
+            int connectionRate,
+            Forwarding forwarding) {
         /** Creates a listener without a connection rate limit. */
         public ServedListener(
                 int id,
@@ -287,12 +295,19 @@ public record SwitchIntent(
                 EmptyPolicy whenEmpty,
                 Optional<Integer> fallback,
                 boolean remembered) {
-            this(id, poolId, vip, traffic, hash, whenEmpty, fallback, remembered, 0);
+            this(id, poolId, vip, traffic, hash, whenEmpty, fallback, remembered, 0, Forwarding.NAT);
         }
 
         /** Returns this listener with another connection rate limit. */
         public ServedListener withConnectionRate(int perSecond) {
-            return new ServedListener(id, poolId, vip, traffic, hash, whenEmpty, fallback, remembered, perSecond);
+            return new ServedListener(
+                    id, poolId, vip, traffic, hash, whenEmpty, fallback, remembered, perSecond, forwarding);
+        }
+
+        /** Returns this listener with another configured mode. */
+        public ServedListener with(Forwarding mode) {
+            return new ServedListener(
+                    id, poolId, vip, traffic, hash, whenEmpty, fallback, remembered, connectionRate, mode);
         }
 
         /** Returns true if the listener matches UDP packets. */
@@ -359,6 +374,11 @@ public record SwitchIntent(
                 PoolStatus status,
                 Optional<Handover> handover) {
             this(id, generation, digest, table, members, failOpen, status, handover, Forwarding.NAT);
+        }
+
+        /** Returns the handover that the slot flows implement. Source NAT tracks every connection and needs none. */
+        public Optional<Handover> slotHandover() {
+            return forwarding == Forwarding.SOURCE_NAT ? Optional.empty() : handover;
         }
 
         /** Returns this pool with another forwarding mode. */

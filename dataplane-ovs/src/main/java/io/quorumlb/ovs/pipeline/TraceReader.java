@@ -106,6 +106,10 @@ public final class TraceReader {
             case CLAIM -> "another node's claim to a VIP";
             case YIELD -> "this node has yielded the VIP to a higher ownership revision";
             case FRAGMENT -> "an IP fragment";
+            case NO_SOURCE_PORT -> "this node has no source address with a free port in the member's segment";
+            case CONNTRACK_FULL -> "the conntrack zone of source NAT is full";
+            case NO_CONNECTION -> "the packet belongs to no connection and cannot open one";
+            case RELEASE -> "the connection's member is down or deleted";
             case MISS -> "no flow in the table matches";
             case INGRESS,
                     LISTENER,
@@ -118,6 +122,9 @@ public final class TraceReader {
                     MARKER,
                     FAIL_OPEN,
                     HANDOVER,
+                    SOURCE_NAT,
+                    PEER,
+                    ICMP_REPAIR,
                     ASKED_VIP -> "the matching flow has no output";
         };
     }

@@ -23,6 +23,9 @@ public record TrackedConnections(ConntrackZones zones, SortedMap<Integer, Long> 
      */
     public static final int MAX = 1 << 18;
 
+    /** The entry limit of each of the two source NAT zones, which all pools share. */
+    public static final int SOURCE_NAT_MAX = 1 << 19;
+
     private static final Pattern ZONE = Pattern.compile("zone=(\\d{1,5}),limit=\\d{1,10},count=(\\d{1,10})");
 
     public TrackedConnections {
@@ -41,6 +44,11 @@ public record TrackedConnections(ConntrackZones zones, SortedMap<Integer, Long> 
                 .results()
                 .forEach(zone -> counts.put(Integer.valueOf(zone.group(1)), Long.valueOf(zone.group(2))));
         return new TrackedConnections(zones, counts);
+    }
+
+    /** Returns the number of source NAT connections; empty if the switch does not count them. */
+    public Optional<Long> sourceNat() {
+        return Optional.ofNullable(byZone.get(zones.clientSide()));
     }
 
     /** Returns a pool's number of entries for a protocol; empty if its zone is not in use. */

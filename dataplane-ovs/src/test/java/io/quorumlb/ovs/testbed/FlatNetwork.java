@@ -19,7 +19,7 @@ import java.util.Objects;
  */
 public final class FlatNetwork implements AutoCloseable {
     /** The slowdown factor of the host. */
-    static final int SLOWNESS = Integer.parseInt(System.getenv().getOrDefault("SLOWNESS", "1"));
+    public static final int SLOWNESS = Integer.parseInt(System.getenv().getOrDefault("SLOWNESS", "1"));
 
     private final Path directory;
     private final Path script;

@@ -44,7 +44,7 @@ public final class NeighbourListing {
         SortedMap<IpAddress, List<String>> members = new TreeMap<>();
         for (Member member : model.members().values()) {
             if (!member.retired()) {
-                members.computeIfAbsent(member.key().address(), _ -> new ArrayList<>())
+                members.computeIfAbsent(model.nextHop(member), _ -> new ArrayList<>())
                         .add(name(model, member));
             }
         }

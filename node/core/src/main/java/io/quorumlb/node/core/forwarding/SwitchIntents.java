@@ -16,6 +16,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.install.state.BuiltTable;
+import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.report.state.Defect;
@@ -135,7 +136,8 @@ public final class SwitchIntents {
                 members,
                 FailOpenTable.table(step.log.cluster(), generation, before),
                 step.log.cluster().empty(generation.poolId()) ? PoolStatus.EMPTY : PoolStatus.SERVING,
-                Optional.of(handover(table, retired)));
+                Optional.of(handover(table, retired)),
+                step.log.cluster().model().forwardingOf(generation.poolId()));
     }
 
     /**
@@ -177,11 +179,13 @@ public final class SwitchIntents {
             Optional<ServedPool> before,
             SortedMap<Integer, MacAddress> installedMacs) {
         IpAddress address = member.key().address();
-        String segment = segment(step, member);
+        Optional<Segment> located = segment(step, member);
+        String segment = located.map(Segment::name).orElse("");
+        IpAddress nextHop = located.map(known -> known.nextHop(address)).orElse(address);
         // Without an attachment to the segment no flow can reach the member, even if its MAC address is known.
         Optional<MacAddress> mac = Optional.ofNullable(step.settings.segments().get(segment))
-                .flatMap(attachment -> step.neighbours
-                        .mac(attachment.interfaceName(), address)
+                .flatMap(attachment -> NeighbourResolution.localMac(step, attachment, nextHop)
+                        .or(() -> step.neighbours.mac(attachment.interfaceName(), nextHop))
                         .or(() -> before.flatMap(pool -> pool.members().stream()
                                 .filter(known -> known.id() == member.id())
                                 .findFirst()
@@ -190,17 +194,20 @@ public final class SwitchIntents {
         return new ServedMember(member.id(), address, member.key().port(), segment, mac);
     }
 
-    /** Returns the name of the member's segment; a member deleted since its generation is found by its address. */
-    private static String segment(StepContext step, TableMember member) {
+    /**
+     * Returns the member's segment. A member deleted since its generation is found by its address, or else it was behind
+     * a router.
+     */
+    private static Optional<Segment> segment(StepContext step, TableMember member) {
         Model model = step.log.cluster().model();
         return model.members()
                 .find(member.id())
                 .flatMap(configured -> model.segments().find(configured.segmentId()))
+                .or(() -> model.segmentOf(member.key().address()))
                 .or(() -> model.segments().values().stream()
-                        .filter(segment -> segment.contains(member.key().address()))
-                        .findFirst())
-                .map(Segment::name)
-                .orElse("");
+                        .filter(segment ->
+                                segment.router(member.key().address().family()).isPresent())
+                        .findFirst());
     }
 
     /** Returns the desired switch state; empty while a required port or interface is missing. */
@@ -219,7 +226,13 @@ public final class SwitchIntents {
                 }
                 segments.put(
                         segment.name(),
-                        OwnershipIntents.segmentPort(port.get(), step.log.cluster(), segment, step.settings.self()));
+                        SourceNatIntent.fill(
+                                step,
+                                snapshot,
+                                segment,
+                                attachment,
+                                OwnershipIntents.segmentPort(
+                                        port.get(), step.log.cluster(), segment, step.settings.self())));
             }
         }
         // The switch has learned these flows by itself. As part of the intent they are not repaired.
@@ -254,14 +267,15 @@ public final class SwitchIntents {
 
     private static ServedListener served(Model model, Listener listener) {
         return new ServedListener(
-                listener.id(),
-                listener.poolId(),
-                listener.vip(),
-                listener.traffic(),
-                listener.hash(),
-                listener.whenEmpty(),
-                model.fallbackOf(listener).map(Pool::id),
-                listener.affinity() == Affinity.REMEMBERED);
+                        listener.id(),
+                        listener.poolId(),
+                        listener.vip(),
+                        listener.traffic(),
+                        listener.hash(),
+                        listener.whenEmpty(),
+                        model.fallbackOf(listener).map(Pool::id),
+                        listener.affinity() == Affinity.REMEMBERED)
+                .with(model.forwardingOf(listener.poolId()));
     }
 
     /** Returns the attachment's ports and addresses; empty while the switch or the kernel lacks them. */

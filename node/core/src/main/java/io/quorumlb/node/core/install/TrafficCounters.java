@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
@@ -63,12 +64,16 @@ public final class TrafficCounters {
         };
     }
 
-    /** A member that serves again briefly still has the connections that were counted before. */
+    /**
+     * A member that serves again briefly still has the connections that were counted before. With source NAT they are
+     * counted again in the next drain.
+     */
     private static boolean mayLeave(ClusterState cluster, int memberId) {
         return cluster.model()
                 .members()
                 .find(memberId)
-                .filter(member -> !member.retired())
+                .filter(member ->
+                        !member.retired() && cluster.model().forwardingOf(member.poolId()) != Forwarding.SOURCE_NAT)
                 .flatMap(member -> cluster.generation(member.poolId()))
                 .filter(generation -> generation.handoverFrom() > 0)
                 .isPresent();

@@ -2,10 +2,13 @@ package io.quorumlb.node.core.network;
 
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.install.state.BuiltTable;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.Neighbour;
 import io.quorumlb.node.core.network.state.Neighbour.Polling;
 import io.quorumlb.node.core.network.state.NeighbourKey;
@@ -73,6 +76,18 @@ public final class NeighbourResolution {
                 .nextHops()
                 .values()
                 .forEach(router -> require(step, required, new NeighbourKey(uplink, router), Optional.empty()));
+        for (Segment segment : step.log.cluster().model().segments().values()) {
+            Attachment attachment = step.settings.segments().get(segment.name());
+            if (attachment != null) {
+                segment.networks().stream()
+                        .flatMap(network -> network.router().stream())
+                        .forEach(router -> require(
+                                step,
+                                required,
+                                new NeighbourKey(attachment.interfaceName(), router),
+                                Optional.empty()));
+            }
+        }
         step.log.cluster().model().members().values().stream()
                 .filter(member -> !member.retired())
                 .forEach(
@@ -114,16 +129,28 @@ public final class NeighbourResolution {
                 key, known.configuredAs(listed.flatMap(Neighbour::configured).or(() -> configured)));
     }
 
-    /** Returns where the member's address is resolved; empty if this node has no attachment to its segment. */
+    /**
+     * Returns the neighbour that leads to a member: the member or its router. Empty if this node has no attachment to
+     * its segment, or is the member itself.
+     */
     static Optional<NeighbourKey> key(StepContext step, Member member) {
-        return step.log
-                .cluster()
-                .model()
-                .segments()
+        Model model = step.log.cluster().model();
+        IpAddress nextHop = model.nextHop(member);
+        return model.segments()
                 .find(member.segmentId())
                 .flatMap(segment -> Optional.ofNullable(step.settings.segments().get(segment.name())))
-                .map(attachment -> new NeighbourKey(
-                        attachment.interfaceName(), member.key().address()));
+                .filter(attachment -> localMac(step, attachment, nextHop).isEmpty())
+                .map(attachment -> new NeighbourKey(attachment.interfaceName(), nextHop));
+    }
+
+    /** Returns the host's MAC address if it has the address on a shared link. A host does not resolve itself. */
+    public static Optional<MacAddress> localMac(StepContext step, Attachment attachment, IpAddress address) {
+        return step.network
+                .view()
+                .filter(_ -> attachment.shared())
+                .flatMap(view -> Optional.ofNullable(view.interfaces().get(attachment.interfaceName())))
+                .filter(link -> link.addresses().contains(address))
+                .map(InterfaceAddress::mac);
     }
 
     /** Resolves a member's address at once after a failed probe, because the address may have moved. */

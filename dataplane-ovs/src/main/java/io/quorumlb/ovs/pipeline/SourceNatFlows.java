@@ -1,0 +1,298 @@
+package io.quorumlb.ovs.pipeline;
+
+import static io.quorumlb.ovs.pipeline.Pipeline.goTo;
+
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.Meter;
+import io.quorumlb.ovs.flow.Nat;
+import io.quorumlb.ovs.pipeline.SourceNatState.Stage;
+import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The flows of {@code source_nat} pools. Each connection has two conntrack entries: the client-side one translates the
+ * VIP to the member, and the member-side one translates the client to one of this node's source addresses. Only the
+ * first packet uses the slot table.
+ *
+ * <p>This class builds the request flows that all pools share.
+ */
+public final class SourceNatFlows implements ForwardingFlows {
+    /** The register that, when {@link #FROM_PEER}, marks a packet-in as passed on by a peer. */
+    public static final Field STAGE = Stage.REGISTER;
+
+    public static final int FROM_PEER = Stage.FROM_PEER.value;
+
+    /** The value of {@link #STAGE} that keeps a traced packet from being passed to a peer. */
+    public static final int TRACED = Stage.LOCAL.value;
+
+    /** The TTL with which a peer's packet is returned to it unless it belongs to a connection. */
+    public static final int PEER_TTL = SourceNatPeerFlows.DIRECT_TTL;
+
+    /** The registers that a repaired ICMPv6 error needs to continue. */
+    public static final List<Field> EGRESS_REGISTERS = List.of(Field.REG2, SourceNatState.OUT_PORT);
+
+    /** Each packet costs the controller and the switch a few messages, and ends one connection. */
+    static final Meter RELEASE_METER = new Meter(0x5160, 2000, 1000);
+
+    static final long COOKIE = Cookie.of(Cookie.Kind.SOURCE_NAT, 0, 0);
+    static final long NO_CONNECTION = Cookie.of(Cookie.Kind.NO_CONNECTION, 0, 0);
+
+    private static final int FIRST_PORT = 1024;
+    private static final int LAST_PORT = 65_535;
+    private static final int WHOLE_PACKET = 0xffff;
+    private static final int HEADER_BYTES = 256;
+
+    private final SwitchIntent intent;
+    private final FlowList flows;
+    private final int clientSide;
+    private final int memberSide;
+    private final boolean severalSources;
+
+    SourceNatFlows(SwitchIntent intent, FlowList flows) {
+        this.intent = intent;
+        this.flows = flows;
+        clientSide = intent.zones().clientSide();
+        memberSide = intent.zones().memberSide();
+        severalSources = intent.segments().values().stream()
+                .anyMatch(segment -> Stream.of(IpFamily.values())
+                        .anyMatch(family -> sources(segment, family).size() > 1));
+    }
+
+    /**
+     * Returns the actions with which table 8 looks up a packet's connection.
+     *
+     * @param next the table at which the packet continues if it opens a connection
+     */
+    static List<Action> lookUp(SwitchIntent intent, PipelineTable next) {
+        return List.of(
+                new Action.SetField(SourceNatState.NEXT_TABLE, next.id()),
+                new Action.Conntrack(intent.zones().clientSide(), PipelineTable.CONNECTION.id()));
+    }
+
+    /** Returns the table at which an ICMPv6 error continues after its repair. */
+    public static int tableAfterRepair(long cookie) {
+        return Cookie.object(cookie);
+    }
+
+    /** Returns true if a released connection's packet-in is the untranslated one, which names the client-side entry. */
+    public static boolean releasesClientSide(long cookie) {
+        return Cookie.object(cookie) == PipelineTable.KNOWN_MEMBER.id();
+    }
+
+    @Override
+    public void addShared() {
+        Stream.of(PipelineTable.values())
+                .filter(table ->
+                        table.id() >= PipelineTable.CONNECTION.id() && table.id() <= PipelineTable.CLIENT_HOP.id())
+                .forEach(flows::addMiss);
+        flows.add(
+                PipelineTable.CONNECTION,
+                200,
+                SourceNatState.known(Match.of()),
+                COOKIE,
+                new Instruction.ApplyActions(SourceNatState.loadMember(severalSources)),
+                goTo(PipelineTable.DRAIN));
+        flows.add(PipelineTable.CONNECTION, 10, Match.of(), COOKIE, goTo(PipelineTable.UNKNOWN_CONNECTION));
+        flows.add(PipelineTable.UNKNOWN_CONNECTION, 50, SourceNatState.invalid(Match.of()), NO_CONNECTION);
+        flows.add(PipelineTable.UNKNOWN_CONNECTION, 10, Match.of(), COOKIE, goTo(PipelineTable.NEW_CONNECTION));
+        flows.add(PipelineTable.DRAIN, 10, Match.of(), COOKIE, goTo(PipelineTable.KNOWN_MEMBER));
+        addNewConnections();
+        addTranslationChecks();
+        for (IpFamily family : IpFamily.values()) {
+            addRelease(family);
+            intent.segments().values().forEach(segment -> addSources(segment, family));
+            if (intent.datapath() == DatapathType.SYSTEM) {
+                addRetryCheck(family);
+                addFirstDatagramCheck(family);
+            }
+        }
+        new SourceNatPeerFlows(intent, severalSources, flows).add();
+        SourceNatReplyFlows.addShared(intent, flows);
+    }
+
+    @Override
+    public void addPool(ServedPool pool, List<ServedListener> listeners) {
+        new SourceNatMemberFlows(intent, pool, severalSources, flows).add(listeners);
+    }
+
+    /** Sends a connection's first packet on to the listener's rate limit, slot function or reject flow. */
+    private void addNewConnections() {
+        Stage stage = intent.datapath() == DatapathType.SYSTEM ? Stage.FORK : Stage.NONE;
+        for (PipelineTable next : PipelineTable.values()) {
+            if (next.id() > PipelineTable.LISTENER.id() && next.id() <= PipelineTable.SLOTS.id()) {
+                add(
+                        PipelineTable.NEW_CONNECTION,
+                        100,
+                        Match.of().with(SourceNatState.NEXT_TABLE, next.id()),
+                        stage.set(),
+                        new Action.ConntrackClear(),
+                        new Action.Resubmit(next.id()));
+            }
+        }
+    }
+
+    /** The userspace datapath passes a packet on untranslated if its zone is full or no port is free. */
+    private void addTranslationChecks() {
+        flows.add(
+                PipelineTable.SOURCE,
+                200,
+                Match.of()
+                        .with(
+                                Field.CT_STATE,
+                                SourceNatState.TRACKED,
+                                SourceNatState.TRACKED | SourceNatState.DESTINATION_TRANSLATED),
+                Cookie.of(Cookie.Kind.CONNTRACK_FULL, 0, 0));
+        flows.add(PipelineTable.SOURCE, 10, Match.of(), Cookie.of(Cookie.Kind.NO_SOURCE_PORT, 0, 0));
+        add(
+                PipelineTable.TRANSLATED,
+                200,
+                SourceNatState.valid(Match.of(), SourceNatState.SOURCE_TRANSLATED),
+                new Action.Resubmit(PipelineTable.TTL.id()));
+        flows.add(PipelineTable.TRANSLATED, 150, SourceNatState.invalid(Match.of()), NO_CONNECTION);
+        for (IpFamily family : IpFamily.values()) {
+            flows.add(PipelineTable.TRANSLATED, 140, Headers.icmp(family), NO_CONNECTION);
+        }
+        if (intent.datapath() == DatapathType.NETDEV) {
+            flows.add(
+                    PipelineTable.TRANSLATED,
+                    210,
+                    SourceNatState.valid(Headers.icmp(IpFamily.IPV6), SourceNatState.SOURCE_TRANSLATED),
+                    Cookie.of(Cookie.Kind.ICMP_REPAIR, 0, PipelineTable.TTL.id()),
+                    new Instruction.ApplyActions(ResponderFlows.errorToController()));
+        }
+    }
+
+    /**
+     * A connection's member has no flow if it is down or deleted. No action can delete a conntrack entry, so the
+     * controller gets the packet before and after its translation, and deletes both.
+     */
+    private void addRelease(IpFamily family) {
+        for (Protocol transport : Protocol.values()) {
+            flows.add(
+                    PipelineTable.KNOWN_MEMBER,
+                    10,
+                    Headers.transport(family, transport),
+                    Cookie.of(Cookie.Kind.RELEASE, 0, PipelineTable.KNOWN_MEMBER.id()),
+                    Instruction.ApplyActions.of(
+                            new Action.ToMeter(RELEASE_METER.id()),
+                            new Action.Controller(WHOLE_PACKET),
+                            new Action.Conntrack(clientSide, Action.Conntrack.NO_RECIRCULATION).with(Nat.EXISTING)),
+                    goTo(PipelineTable.RELEASE));
+        }
+        flows.add(
+                PipelineTable.RELEASE,
+                100,
+                Headers.ip(family),
+                Cookie.of(Cookie.Kind.RELEASE, 0, PipelineTable.RELEASE.id()),
+                Instruction.ApplyActions.of(new Action.Controller(HEADER_BYTES)));
+    }
+
+    /**
+     * Translates the source. Every packet commits, which allocates a port if an earlier packet found none. The slot
+     * selects the address, because a separate hash would cost an upcall per connection.
+     */
+    private void addSources(SegmentPort segment, IpFamily family) {
+        List<IpAddress> sources = sources(segment, family);
+        Match toSegment =
+                Headers.ip(family).with(SourceNatState.OUT_PORT, segment.port().number());
+        int buckets = sources.size() > 1 ? 1 << SourceNatState.BUCKET_BITS : sources.size();
+        for (int bucket = 0; bucket < buckets; bucket++) {
+            add(
+                    PipelineTable.SOURCE,
+                    100,
+                    buckets == 1 ? toSegment : toSegment.with(Field.REG1, bucket),
+                    new Action.SetField(Field.REG1, 0),
+                    new Action.Conntrack(
+                                    memberSide,
+                                    PipelineTable.TRANSLATED.id(),
+                                    true,
+                                    List.of(ConntrackFlows.mark(SourceNatState.KNOWN)))
+                            .with(Nat.source(sources.get(bucket % sources.size()), FIRST_PORT, LAST_PORT)));
+        }
+    }
+
+    private static List<IpAddress> sources(SegmentPort segment, IpFamily family) {
+        return segment.sources().stream()
+                .filter(source -> source.family() == family)
+                .toList();
+    }
+
+    /**
+     * Linux drops a packet that finds no port inside the {@code ct} action, where no flow can count it. A retransmitted
+     * SYN without a member-side entry shows that this happened to the previous one. It is counted and tries again.
+     */
+    private void addRetryCheck(IpFamily family) {
+        Match tcp = Headers.transport(family, Protocol.TCP);
+        flows.add(
+                PipelineTable.DRAIN,
+                200,
+                SourceNatState.valid(tcp, SourceNatState.NEW),
+                COOKIE,
+                Instruction.ApplyActions.of(Stage.RETRY.set()),
+                goTo(PipelineTable.KNOWN_MEMBER));
+        add(PipelineTable.SOURCE, 150, Stage.RETRY.of(tcp), Stage.RETRY_CHECKED.set(), checkMemberSide());
+        Action again = new Action.Resubmit(PipelineTable.SOURCE.id());
+        add(
+                PipelineTable.PORT_CHECK,
+                110,
+                withoutEntry(Stage.RETRY_CHECKED.of(tcp)),
+                new Action.Resubmit(PipelineTable.TRANSLATED.id()),
+                new Action.ConntrackClear(),
+                again);
+        add(PipelineTable.PORT_CHECK, 100, Stage.RETRY_CHECKED.of(tcp), new Action.ConntrackClear(), again);
+    }
+
+    /**
+     * UDP has no retransmission, so a copy of the first datagram follows the original. The original commits both sides
+     * in one action list; a client-side entry without a member-side one therefore proves the drop. If the original
+     * waits in an upcall, the copy finds neither.
+     */
+    private void addFirstDatagramCheck(IpFamily family) {
+        Match udp = Headers.transport(family, Protocol.UDP);
+        add(
+                PipelineTable.MEMBER,
+                200,
+                Stage.FORK.of(udp),
+                Stage.FORKED.set(),
+                SourceNatState.slotToBucket(severalSources),
+                new Action.Conntrack(clientSide, PipelineTable.MEMBER.id()),
+                new Action.Conntrack(clientSide, PipelineTable.PORT_CHECK.id()));
+        add(
+                PipelineTable.PORT_CHECK,
+                110,
+                SourceNatState.known(Stage.FORKED.of(udp)),
+                Stage.COPY_CHECKED.set(),
+                SourceNatState.commit(clientSide).with(new Nat(Nat.Side.DESTINATION, Optional.empty(), 0, 0)),
+                checkMemberSide());
+        flows.add(
+                PipelineTable.PORT_CHECK,
+                110,
+                withoutEntry(Stage.COPY_CHECKED.of(udp)),
+                COOKIE,
+                goTo(PipelineTable.TRANSLATED));
+        flows.add(PipelineTable.PORT_CHECK, 10, udp, COOKIE);
+    }
+
+    private Action checkMemberSide() {
+        return new Action.Conntrack(memberSide, PipelineTable.PORT_CHECK.id());
+    }
+
+    private static Match withoutEntry(Match packets) {
+        return packets.with(Field.CT_MARK, 0, SourceNatState.KNOWN);
+    }
+
+    private void add(PipelineTable table, int priority, Match match, Action... actions) {
+        flows.add(table, priority, match, COOKIE, Instruction.ApplyActions.of(actions));
+    }
+}

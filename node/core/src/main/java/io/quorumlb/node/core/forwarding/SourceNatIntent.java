@@ -1,0 +1,45 @@
+package io.quorumlb.node.core.forwarding;
+
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.InterfacePrefix;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.pipeline.ReadBack;
+import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Computes the parts of a segment's intent that source NAT needs: prefixes and routers. */
+final class SourceNatIntent {
+    private SourceNatIntent() {}
+
+    /**
+     * Returns the segment's port with these parts. A router that is not resolved yet keeps the MAC address found in the
+     * switch, so that a restarted controller changes no flow.
+     */
+    static SegmentPort fill(
+            StepContext step, SwitchSnapshot snapshot, Segment segment, Attachment attachment, SegmentPort port) {
+        SortedMap<IpFamily, InterfacePrefix> prefixes = new TreeMap<>();
+        SortedMap<IpFamily, MacAddress> routers = new TreeMap<>();
+        for (Segment.Network network : segment.networks()) {
+            IpFamily family = network.prefix().family();
+            prefixes.put(
+                    family,
+                    new InterfacePrefix(
+                            network.prefix().network(), network.prefix().length()));
+            network.router()
+                    .flatMap(router -> step.neighbours
+                            .mac(attachment.interfaceName(), router)
+                            .or(() -> Optional.ofNullable(ReadBack.replyRouterMacs(
+                                            snapshot.ownFlows().values(),
+                                            port.port().number())
+                                    .get(family))))
+                    .ifPresent(mac -> routers.put(family, mac));
+        }
+        return port.withPrefixes(prefixes).withRouter(routers);
+    }
+}
