@@ -4,10 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads and sets an interface's administrative state and its generation of IPv6 link-local addresses. */
+/** Reads and sets an interface's administrative state, its use of ARP and its generation of IPv6 link-local addresses. */
 public final class LinkSettings {
     private static final int RTM_NEWLINK = 16;
     private static final int IFF_UP = 1;
+    private static final int IFF_NOARP = 0x80;
     private static final int IFLA_AF_SPEC = 26;
     private static final int IFLA_INET6_ADDR_GEN_MODE = 8;
     private static final byte EUI64 = 0;
@@ -17,9 +18,32 @@ public final class LinkSettings {
 
     /** Returns true if the interface is administratively up, with or without carrier. */
     public static boolean isUp(String name) throws IOException {
-        String flags =
-                Files.readString(Path.of("/sys/class/net", name, "flags")).strip();
-        return (Integer.decode(flags) & IFF_UP) != 0;
+        return (flags(name) & IFF_UP) != 0;
+    }
+
+    /** Returns true if the kernel resolves neighbours on the interface, with ARP and neighbour discovery. */
+    public static boolean usesArp(String name) throws IOException {
+        return (flags(name) & IFF_NOARP) == 0;
+    }
+
+    private static int flags(String name) throws IOException {
+        return Integer.decode(
+                Files.readString(Path.of("/sys/class/net", name, "flags")).strip());
+    }
+
+    /**
+     * Makes the kernel send on an interface without resolving neighbours.
+     *
+     * @throws LinuxException if there is no such interface, or the kernel rejects the request
+     */
+    public static void disableArp(String name) throws LinuxException {
+        link(name, IFF_NOARP, IFF_NOARP).execute("disabling ARP on " + name);
+    }
+
+    /** Returns true if the interface can have IPv6 addresses. */
+    public static boolean supportsIpv6(String name) throws IOException {
+        Path disabled = Path.of("/proc/sys/net/ipv6/conf", name, "disable_ipv6");
+        return Files.exists(disabled) && Files.readString(disabled).strip().equals("0");
     }
 
     /**

@@ -53,6 +53,13 @@ public record Flow(FlowKey key, long cookie, List<Instruction> instructions, Lif
         return key.hashCode() * 31 + Long.hashCode(cookie);
     }
 
+    /** Returns true if the flow applies the meter. */
+    public boolean uses(Meter meter) {
+        return instructions.stream()
+                .anyMatch(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
+                        && actions.contains(new Action.ToMeter(meter.id())));
+    }
+
     private static int rank(Instruction instruction) {
         return switch (instruction) {
             case Instruction.ApplyActions _ -> 0;

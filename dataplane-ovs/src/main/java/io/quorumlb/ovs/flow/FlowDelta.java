@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +19,16 @@ import org.jspecify.annotations.Nullable;
  * @param add flows to add or replace, later tables first, so that a goto target exists before it is used
  * @param delete keys to delete, earlier tables first
  * @param deleteGroups IDs of groups to delete
+ * @param putMeters meters to add or replace; a bundle cannot carry meters, so they are written before it
+ * @param deleteMeters IDs of meters to delete after the bundle
  */
-public record FlowDelta(List<Group> putGroups, List<Flow> add, List<FlowKey> delete, List<Integer> deleteGroups) {
+public record FlowDelta(
+        List<Group> putGroups,
+        List<Flow> add,
+        List<FlowKey> delete,
+        List<Integer> deleteGroups,
+        List<Meter> putMeters,
+        List<Integer> deleteMeters) {
     private static final Comparator<FlowKey> LATER_TABLES_FIRST =
             Comparator.comparingInt(FlowKey::table).reversed().thenComparing(Comparator.naturalOrder());
 
@@ -29,6 +38,13 @@ public record FlowDelta(List<Group> putGroups, List<Flow> add, List<FlowKey> del
         deleteGroups = Collections.unmodifiableList(new ArrayList<>(deleteGroups));
         add = Collections.unmodifiableList(new ArrayList<>(add));
         delete = Collections.unmodifiableList(new ArrayList<>(delete));
+        putMeters = List.copyOf(putMeters);
+        deleteMeters = List.copyOf(deleteMeters);
+    }
+
+    /** Creates a delta without meter changes. */
+    public FlowDelta(List<Group> putGroups, List<Flow> add, List<FlowKey> delete, List<Integer> deleteGroups) {
+        this(putGroups, add, delete, deleteGroups, List.of(), List.of());
     }
 
     /** Creates a delta without group changes. */
@@ -51,7 +67,31 @@ public record FlowDelta(List<Group> putGroups, List<Flow> add, List<FlowKey> del
         });
         var obsolete = new ArrayList<Integer>(installed.keySet());
         obsolete.removeAll(desired.keySet());
-        return new FlowDelta(put, add, delete, obsolete);
+        return new FlowDelta(put, add, delete, obsolete, putMeters, deleteMeters);
+    }
+
+    /**
+     * Returns this delta with the required meter changes added.
+     *
+     * @param installed our meters as read back from the switch, by ID
+     * @param desired all our desired meters, by ID
+     */
+    public FlowDelta withMeters(SortedMap<Integer, InstalledMeter> installed, SortedMap<Integer, Meter> desired) {
+        List<Meter> put = desired.values().stream()
+                .filter(meter -> Optional.ofNullable(installed.get(meter.id()))
+                        .flatMap(InstalledMeter::meter)
+                        .filter(meter::equals)
+                        .isEmpty())
+                .toList();
+        List<Integer> obsolete = installed.keySet().stream()
+                .filter(id -> !desired.containsKey(id))
+                .toList();
+        return new FlowDelta(putGroups, add, delete, deleteGroups, put, obsolete);
+    }
+
+    /** Returns true if the delta writes or deletes a meter. */
+    public boolean changesMeters() {
+        return !putMeters.isEmpty() || !deleteMeters.isEmpty();
     }
 
     /**
@@ -104,7 +144,7 @@ public record FlowDelta(List<Group> putGroups, List<Flow> add, List<FlowKey> del
 
     /** Returns true if nothing has to change. */
     public boolean isEmpty() {
-        return size() == 0;
+        return size() == 0 && !changesMeters();
     }
 
     /** Returns the number of flow-mods and group-mods this delta costs. */

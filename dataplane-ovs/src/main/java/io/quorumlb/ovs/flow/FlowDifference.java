@@ -48,6 +48,14 @@ public sealed interface FlowDifference {
         }
     }
 
+    /** The meter of one of our flows has other settings. */
+    record MeterAltered(FlowKey key, Meter meter) implements FlowDifference {
+        @Override
+        public String toString() {
+            return "altered meter %d, which was %d per second".formatted(meter.id(), meter.rate());
+        }
+    }
+
     /**
      * Returns the external changes, assuming that the switch held exactly the desired flows before.
      *
@@ -65,6 +73,14 @@ public sealed interface FlowDifference {
         for (Flow flow : delta.add()) {
             InstalledFlow current = installed.get(flow.key());
             found.add(current == null ? new Deleted(flow) : new Altered(current.flow(), flow));
+        }
+        for (Meter meter : delta.putMeters()) {
+            // The flows of a deleted meter are gone too, and count as deleted.
+            installed.values().stream()
+                    .map(InstalledFlow::flow)
+                    .filter(flow -> flow.uses(meter))
+                    .findFirst()
+                    .ifPresent(flow -> found.add(new MeterAltered(flow.key(), meter)));
         }
         return found;
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -15,16 +16,37 @@ import org.jspecify.annotations.Nullable;
  * @param foreign all other flows, never modified
  * @param ports ports by interface name
  * @param groups groups in our ID range, by ID
+ * @param meters meters in the same ID range, by ID
  */
 public record SwitchSnapshot(
         FlowMap<InstalledFlow> own,
         List<InstalledFlow> foreign,
         SortedMap<String, SwitchPort> ports,
-        SortedMap<Integer, Group> groups) {
+        SortedMap<Integer, Group> groups,
+        SortedMap<Integer, InstalledMeter> meters) {
     public SwitchSnapshot {
         foreign = Collections.unmodifiableList(new ArrayList<>(foreign));
         ports = Collections.unmodifiableSortedMap(new TreeMap<>(ports));
         groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
+        meters = Collections.unmodifiableSortedMap(new TreeMap<>(meters));
+    }
+
+    /** Creates the snapshot of a switch without meters. */
+    public SwitchSnapshot(
+            FlowMap<InstalledFlow> own,
+            List<InstalledFlow> foreign,
+            SortedMap<String, SwitchPort> ports,
+            SortedMap<Integer, Group> groups) {
+        this(own, foreign, ports, groups, new TreeMap<>());
+    }
+
+    /** Returns true if both snapshots have the same meters, ignoring counters. */
+    public boolean hasSameMeters(SwitchSnapshot other) {
+        return meters.keySet().equals(other.meters.keySet()) && meterSettings().equals(other.meterSettings());
+    }
+
+    private List<Optional<Meter>> meterSettings() {
+        return meters.values().stream().map(InstalledMeter::meter).toList();
     }
 
     /** Returns our flows that are in only one of two snapshots, ignoring counters. A replaced flow appears twice. */

@@ -21,6 +21,11 @@ public record CookieOwner(long value, long mask) {
         return owns((long) group << Integer.SIZE);
     }
 
+    /** Returns whether a meter with this ID is ours. Meters share the ID range of groups. */
+    public boolean ownsMeter(int meter) {
+        return ownsGroup(meter);
+    }
+
     /** Returns whether a flow with this cookie is ours. */
     public boolean owns(long cookie) {
         return (cookie & mask) == value;

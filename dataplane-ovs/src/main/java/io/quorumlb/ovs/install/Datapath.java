@@ -19,7 +19,7 @@ public interface Datapath extends AutoCloseable {
     SwitchSnapshot readBack() throws DatapathException;
 
     /**
-     * Reads the flows of the given pools, with all ports and groups. Foreign flows are left out. The cost is
+     * Reads the flows of the given pools, with all ports, groups and meters. Foreign flows are left out. The cost is
      * proportional to these pools' flows.
      *
      * @param pools pool IDs

@@ -1,9 +1,13 @@
 package io.quorumlb.ovs.install;
 
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.PortRange;
+import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.packet.IcmpError;
@@ -35,7 +39,30 @@ final class IcmpErrorForwarder {
      * @param intent the installed intent
      */
     static List<OutgoingFrame> forward(int port, byte[] frame, SwitchIntent intent) {
-        return port == intent.uplink().number() ? toMembers(frame, intent) : toClient(frame, intent);
+        boolean toVip = IcmpError.parse(frame)
+                .filter(error ->
+                        intent.listeners().stream().map(ServedListener::vip).anyMatch(error.sender()::equals))
+                .isPresent();
+        if (toVip) {
+            return toMembers(frame, intent);
+        }
+        boolean fromSegment = intent.segments().values().stream()
+                .anyMatch(segment -> segment.port().number() == port);
+        return fromSegment ? toClient(frame, intent) : List.of();
+    }
+
+    /**
+     * Translates a member's error about a probe of its VIP, such as port unreachable, for the host's socket. The switch
+     * has already written the stand-in address into the error's source.
+     */
+    static Optional<OutgoingFrame> toProber(byte[] frame, SwitchPort host) {
+        MacAddress mac = host.mac();
+        return IcmpError.parse(frame)
+                .flatMap(error -> error.onBehalfOf(mac, mac, error.reporter(), error.receiverPort()))
+                .flatMap(IcmpError::parse)
+                .flatMap(error -> error.toSender(
+                        mac, mac, ProbeNetwork.host(error.sender().family()).address(), error.senderPort()))
+                .map(translated -> new OutgoingFrame(translated, List.of(new Action.Output(host.number()))));
     }
 
     /**
@@ -107,9 +134,14 @@ final class IcmpErrorForwarder {
         if (segment == null) {
             return Optional.empty();
         }
+        // The member of a direct pool sent the quoted packet from the VIP.
+        boolean direct = intent.pool(path.pool().orElse(0))
+                .filter(pool -> pool.forwarding() == Forwarding.DIRECT)
+                .isPresent();
+        IpAddress sender = direct ? error.sender() : member.address();
+        int senderPort = direct ? error.senderPort() : memberPort(intent, path, member, error);
         return member.mac()
-                .flatMap(mac -> error.toSender(
-                        segment.port().mac(), mac, member.address(), memberPort(intent, path, member, error)))
+                .flatMap(mac -> error.toSender(segment.port().mac(), mac, sender, senderPort))
                 .map(frame -> new OutgoingFrame(
                         frame, List.of(new Action.Output(segment.port().number()))));
     }

@@ -1,7 +1,6 @@
 package io.quorumlb.ovs.install;
 
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
@@ -9,7 +8,7 @@ import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.FlowMap;
 import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.flow.InstalledFlow;
-import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.InstalledMeter;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.SwitchPort;
@@ -33,6 +32,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -117,7 +117,7 @@ public final class OvsDatapath implements Datapath {
             OpenFlowConnection open = connect();
             // Reset before the request, so that a change after the reply causes a new notification.
             changeNotified.set(false);
-            SwitchSnapshot fullDump = snapshot(open.read(List.of(CookieMatch.ANY)), lastOwn);
+            SwitchSnapshot fullDump = snapshot(open.read(List.of(CookieMatch.ANY)), open.readMeters(), lastOwn);
             fullDumpConnection = open;
             lastOwn = fullDump.own();
             zoneManager.onFlowDump(lastOwn);
@@ -139,7 +139,7 @@ public final class OvsDatapath implements Datapath {
                         DatapathException.Outcome.UNREACHABLE,
                         "bridge " + bridge.name() + ": reconnected; a full flow dump is required first");
             }
-            return snapshot(open.read(PoolCookieFilters.of(pools)), FlowMap.empty());
+            return snapshot(open.read(PoolCookieFilters.of(pools)), open.readMeters(), FlowMap.empty());
         } catch (OpenFlowException failed) {
             throw failure("read", failed);
         } finally {
@@ -147,7 +147,8 @@ public final class OvsDatapath implements Datapath {
         }
     }
 
-    private SwitchSnapshot snapshot(SwitchDump description, FlowMap<InstalledFlow> last) {
+    private SwitchSnapshot snapshot(
+            SwitchDump description, SortedMap<Integer, InstalledMeter> allMeters, FlowMap<InstalledFlow> last) {
         var ours = new ArrayList<InstalledFlow>();
         var foreign = new ArrayList<InstalledFlow>();
         for (InstalledFlow installed : description.flows()) {
@@ -167,7 +168,9 @@ public final class OvsDatapath implements Datapath {
                 groups.put(group.id(), group);
             }
         }
-        return new SwitchSnapshot(sorted(ours, last), foreign, ports, groups);
+        var meters = new TreeMap<>(allMeters);
+        meters.keySet().removeIf(id -> !owner.ownsMeter(id));
+        return new SwitchSnapshot(sorted(ours, last), foreign, ports, groups, meters);
     }
 
     /** Sorts flows. Those from the previous dump keep their order, because re-sorting 100,000 flows is slow. */
@@ -189,28 +192,28 @@ public final class OvsDatapath implements Datapath {
         lock();
         try {
             OpenFlowConnection open = connect();
-            // A bundle cannot carry meters, and the switch rejects a flow whose meter is missing. Meters need no audit:
-            // deleting a meter deletes the flows that use it, and the audit detects those.
+            // A bundle cannot carry meters, and the switch rejects a flow whose meter is missing. The fixed meters
+            // are not read back: deleting one deletes the flows that use it, and the audit detects those.
             for (Meter meter : SlotSets.meters()) {
-                if (delta.add().stream().anyMatch(flow -> usesMeter(flow, meter))) {
+                if (delta.add().stream().anyMatch(flow -> flow.uses(meter))) {
                     open.putMeter(meter);
                 }
+            }
+            for (Meter meter : delta.putMeters()) {
+                open.putMeter(meter);
             }
             ConntrackZoneControl.Change zones = zoneManager.begin(delta, this::control, open);
             open.commit(delta, owner.value(), owner.mask());
             awaitRevalidation(open);
             zoneManager.end(zones, open);
+            for (int meter : delta.deleteMeters()) {
+                open.deleteMeter(meter);
+            }
         } catch (OpenFlowException failed) {
             throw failure("change", failed);
         } finally {
             callLock.unlock();
         }
-    }
-
-    private static boolean usesMeter(Flow flow, Meter meter) {
-        return flow.instructions().stream()
-                .anyMatch(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
-                        && actions.contains(new Action.ToMeter(meter.id())));
     }
 
     @Override

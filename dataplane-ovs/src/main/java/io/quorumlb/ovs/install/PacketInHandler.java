@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
-/** Handles packet-ins: rejects clients of empty pools, forwards ICMP errors, responds to neighbour solicitations and releases source NAT connections. */
+/** Handles packet-ins: rejects clients, forwards ICMP errors, responds to neighbour solicitations and releases source NAT connections. */
 final class PacketInHandler {
     private final CookieOwner owner;
     private final ConntrackZones zones;
@@ -57,11 +57,20 @@ final class PacketInHandler {
                     .stream()
                     .toList();
         }
-        if (!Cookie.isKind(cookie, Cookie.Kind.REJECT)) {
+        if (Cookie.isKind(cookie, Cookie.Kind.PROBE_ERROR)) {
+            return intent
+                    .get()
+                    .flatMap(SwitchIntent::probes)
+                    .flatMap(probes -> IcmpErrorForwarder.toProber(packet.frame(), probes.port()))
+                    .stream()
+                    .toList();
+        }
+        boolean emptyPool = Cookie.isKind(cookie, Cookie.Kind.REJECT);
+        if (!emptyPool && !Cookie.isKind(cookie, Cookie.Kind.NAT_NEIGHBOUR)) {
             return List.of();
         }
         Optional<byte[]> rejection = RejectResponder.of(packet.frame());
-        rejection.ifPresent(_ -> rejections.increment());
+        rejections.add(emptyPool && rejection.isPresent() ? 1 : 0);
         return rejection.stream()
                 .map(frame -> new OutgoingFrame(frame, List.of(new Action.Output(packet.port()))))
                 .toList();

@@ -78,6 +78,20 @@ sealed interface Message {
     record Groups(int xid, List<Group> groups, boolean more) implements Message {}
 
     /**
+     * One part of a meter dump.
+     *
+     * @param more whether another part follows
+     */
+    record Meters(int xid, List<MeterCodec.Description> meters, boolean more) implements Message {}
+
+    /**
+     * One part of the meter statistics.
+     *
+     * @param more whether another part follows
+     */
+    record MeterDrops(int xid, List<MeterCodec.Drops> drops, boolean more) implements Message {}
+
+    /**
      * A packet that a flow sent to the controllers.
      *
      * @param table table of the flow

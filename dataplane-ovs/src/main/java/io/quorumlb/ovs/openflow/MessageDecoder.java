@@ -171,6 +171,8 @@ final class MessageDecoder extends ByteToMessageDecoder {
         return switch (type) {
             case Wire.OFPMP_FLOW_DESC -> new Message.Flows(xid, FlowDescriptionDecoder.decodeAll(in, flows), more);
             case Wire.OFPMP_GROUP_DESC -> new Message.Groups(xid, GroupCodec.decodeAll(in), more);
+            case Wire.OFPMP_METER_DESC -> new Message.Meters(xid, MeterCodec.decodeDescriptions(in), more);
+            case Wire.OFPMP_METER_STATS -> new Message.MeterDrops(xid, MeterCodec.decodeStatistics(in), more);
             case Wire.OFPMP_PORT_DESC -> new Message.Ports(xid, ports(in), more);
             case Wire.OFPMP_FLOW_MONITOR -> new Message.FlowUpdates(xid, FlowUpdateDecoder.decodeAll(in));
             default -> throw new MalformedMessageException("multipart type must be 1, 7, 13 or 16, got " + type);

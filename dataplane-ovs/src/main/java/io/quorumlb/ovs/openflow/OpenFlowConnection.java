@@ -6,11 +6,13 @@ import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Group;
+import io.quorumlb.ovs.flow.InstalledMeter;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 
@@ -133,9 +135,46 @@ public final class OpenFlowConnection implements AutoCloseable {
         // The add fails if the meter exists, which is harmless.
         sendWithBarrier(
                 "writing a meter", new BarrierExchange(firstXid, 2, meter.toString(), index -> index == 0), writer -> {
-                    RequestEncoder.addMeter(meter, firstXid, writer.buffer());
-                    RequestEncoder.modifyMeter(meter, firstXid + 1, writer.buffer());
+                    MeterCodec.add(meter, firstXid, writer.buffer());
+                    MeterCodec.modify(meter, firstXid + 1, writer.buffer());
                 });
+    }
+
+    /**
+     * Deletes a meter and the flows that use it.
+     *
+     * @throws OpenFlowException if the switch rejected the request or did not respond
+     */
+    public void deleteMeter(int id) throws OpenFlowException {
+        int firstXid = handler.reserveXids(BarrierExchange.xids(1));
+        sendWithBarrier(
+                "deleting a meter",
+                new BarrierExchange(firstXid, 1, "the deletion of meter " + id),
+                writer -> MeterCodec.delete(id, firstXid, writer.buffer()));
+    }
+
+    /**
+     * Dumps all meters with their counters, by ID.
+     *
+     * @throws OpenFlowException if the dump is incomplete
+     */
+    public SortedMap<Integer, InstalledMeter> readMeters() throws OpenFlowException {
+        var deadline = Deadline.in(timeout);
+        int xid = handler.reserveXids(MeterExchange.XIDS);
+        var read = new MeterExchange(xid);
+        handler.begin(read);
+        try (var writer = new ChunkWriter(channel, deadline)) {
+            MeterCodec.request(Wire.OFPMP_METER_DESC, xid, writer.buffer());
+            MeterCodec.request(Wire.OFPMP_METER_STATS, read.statisticsXid(), writer.buffer());
+            writer.flush();
+            return deadline.await(read.result(), "dumping meters", handler);
+        } catch (InterruptedException interrupted) {
+            throw Deadline.interrupted(interrupted, handler);
+        } catch (OpenFlowException failed) {
+            throw closeUnlessRejected(failed);
+        } finally {
+            handler.end();
+        }
     }
 
     /**

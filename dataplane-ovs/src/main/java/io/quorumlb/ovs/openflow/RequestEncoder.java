@@ -7,7 +7,6 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Match;
-import io.quorumlb.ovs.flow.Meter;
 import java.util.List;
 
 /** Encodes requests, appending each to a buffer. Flow-mods are in {@link FlowModEncoder}. */
@@ -35,13 +34,6 @@ final class RequestEncoder {
     private static final int OFPFMF_REMOVED = 1 << 2;
     private static final int OFPFMF_MODIFY = 1 << 3;
     private static final int OFPFMC_ADD = 0;
-
-    private static final int OFPMC_ADD = 0;
-    private static final int OFPMC_MODIFY = 1;
-    private static final int OFPMF_PKTPS = 1 << 1;
-    private static final int OFPMF_BURST = 1 << 2;
-    private static final int OFPMBT_DROP = 1;
-    private static final int DROP_BAND_LENGTH = 16;
 
     private RequestEncoder() {}
 
@@ -117,24 +109,6 @@ final class RequestEncoder {
     static void subscribePacketIns(int xid, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_SET_CONFIG, xid);
         out.writeShort(0).writeShort(0xffff);
-        Wire.finish(out, start);
-    }
-
-    /** Adds a meter. The switch rejects the request if the ID exists. */
-    static void addMeter(Meter meter, int xid, ByteBuf out) {
-        meter(OFPMC_ADD, meter, xid, out);
-    }
-
-    /** Modifies a meter. The switch rejects the request if the ID does not exist. */
-    static void modifyMeter(Meter meter, int xid, ByteBuf out) {
-        meter(OFPMC_MODIFY, meter, xid, out);
-    }
-
-    private static void meter(int command, Meter meter, int xid, ByteBuf out) {
-        int start = Wire.begin(out, Wire.OFPT_METER_MOD, xid);
-        out.writeShort(command).writeShort(OFPMF_PKTPS | OFPMF_BURST).writeInt(meter.id());
-        out.writeShort(OFPMBT_DROP).writeShort(DROP_BAND_LENGTH);
-        out.writeInt(meter.rate()).writeInt(meter.burst()).writeZero(4);
         Wire.finish(out, start);
     }
 

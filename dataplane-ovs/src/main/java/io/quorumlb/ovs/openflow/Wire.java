@@ -39,6 +39,8 @@ final class Wire {
 
     static final int OFPMP_FLOW_DESC = 1;
     static final int OFPMP_GROUP_DESC = 7;
+    static final int OFPMP_METER_STATS = 9;
+    static final int OFPMP_METER_DESC = 10;
     static final int OFPMP_PORT_DESC = 13;
     static final int OFPMP_FLOW_MONITOR = 16;
     static final int OFPMPF_REPLY_MORE = 1;

@@ -113,6 +113,11 @@ public final class IcmpError {
         return protocol;
     }
 
+    /** Returns the source address of the error itself. */
+    public IpAddress reporter() {
+        return IpAddress.ofBytes(packet.source());
+    }
+
     /** Returns the source address of the quoted packet, which is the error's destination. */
     public IpAddress sender() {
         return IpAddress.ofBytes(quotedSource());

@@ -1,6 +1,8 @@
 package io.quorumlb.ovs.packet;
 
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.ProbeNetwork;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -106,7 +108,9 @@ final class ReceivedPacket {
     private static boolean isUnicastHost(byte[] address) {
         int first = Byte.toUnsignedInt(address[0]);
         if (address.length == 4) {
-            return first != 0 && first != LOOPBACK_IPV4 && first < MULTICAST_IPV4;
+            return first == 0
+                    ? ProbeNetwork.host(IpFamily.IPV4).contains(IpAddress.ofBytes(address))
+                    : first != LOOPBACK_IPV4 && first < MULTICAST_IPV4;
         }
         // Also exclude the unspecified and the loopback address.
         boolean high = false;

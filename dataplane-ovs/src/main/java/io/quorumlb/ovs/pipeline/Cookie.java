@@ -99,7 +99,17 @@ public final class Cookie {
         /** Passes a packet to the node that has its connection. */
         PEER(0x2d),
         /** A translated ICMPv6 error, which the controller repairs. */
-        ICMP_REPAIR(0x2e);
+        ICMP_REPAIR(0x2e),
+        /** Routes a reply that a member of a direct pool sends from the VIP. */
+        DIRECT_REPLY(0x30),
+        /** Carries a probe of a VIP at a member's MAC address, or its reply. */
+        PROBE(0x31),
+        /** An ICMP error about such a probe, which the controller passes to the host. */
+        PROBE_ERROR(0x32),
+        /** Limits a listener's new connections. The meter counts the drops. */
+        CONNECTION_RATE(0x33),
+        /** A counted drop with a reset or ICMP error: a nat pool cannot serve a client in a segment. */
+        NAT_NEIGHBOUR(0x34);
 
         private final int code;
 

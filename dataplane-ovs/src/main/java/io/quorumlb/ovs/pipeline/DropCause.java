@@ -36,6 +36,10 @@ public enum DropCause {
     CONNTRACK_FULL,
     /** The packet belongs to no source NAT connection and cannot open one. */
     NO_CONNECTION,
+    /** The listener's limit on new connections per second is exceeded. */
+    RATE_LIMIT,
+    /** The client is in a segment and the pool uses nat, so the client is rejected. */
+    NAT_NEIGHBOUR,
     /** A table missed although it should always match. This is a bug. */
     DEFECT;
 
@@ -65,6 +69,8 @@ public enum DropCause {
                     ICMP_REPAIR,
                     FINGERPRINT,
                     MARKER -> Optional.empty();
+            case DIRECT_REPLY, PROBE, PROBE_ERROR, CONNECTION_RATE -> Optional.empty();
+            case NAT_NEIGHBOUR -> Optional.of(NAT_NEIGHBOUR);
             case FRAGMENT -> Optional.of(FRAGMENT);
             case FAIL_CLOSE -> Optional.of(NO_MEMBER);
             case REJECT -> Optional.of(REJECTED);
@@ -93,6 +99,8 @@ public enum DropCause {
                     case EGRESS, CLIENT_HOP -> NO_SEGMENT;
                     case YIELD,
                             LISTENER,
+                            CONNECTION_RATE,
+                            PROBE_REPLY,
                             SLOTS,
                             HANDOVER,
                             MEMBER,

@@ -3,10 +3,13 @@ package io.quorumlb.ovs.pipeline;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.FlowMap;
 import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.InstalledMeter;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -24,24 +27,29 @@ public final class FlowCounters {
     /** Priority of the slot flows, which are the vast majority and are not counted. */
     private static final int SLOT_PRIORITY = 100;
 
+    private static final int PRIORITY_MAX = 0xffff;
+
     /** The flows that sort before and after the slot flows, as last dumped. */
     private final FlowMap<InstalledFlow> before;
 
     private final FlowMap<InstalledFlow> after;
+    private final SortedMap<Integer, InstalledMeter> meters;
     private final SortedMap<FlowCounterKey, PacketCount> totals;
 
     private FlowCounters(
             FlowMap<InstalledFlow> before,
             FlowMap<InstalledFlow> after,
+            SortedMap<Integer, InstalledMeter> meters,
             SortedMap<FlowCounterKey, PacketCount> totals) {
         this.before = before;
         this.after = after;
+        this.meters = meters;
         this.totals = Collections.unmodifiableSortedMap(totals);
     }
 
     /** Returns counters that have seen no dump. */
     public static FlowCounters none() {
-        return new FlowCounters(FlowMap.empty(), FlowMap.empty(), new TreeMap<>());
+        return new FlowCounters(FlowMap.empty(), FlowMap.empty(), new TreeMap<>(), new TreeMap<>());
     }
 
     /** Returns all totals. An existing object that currently has no flow keeps its last total. */
@@ -49,14 +57,20 @@ public final class FlowCounters {
         return totals;
     }
 
+    /** Returns the counters after another dump of a switch without meters. */
+    public FlowCounters read(FlowMap<InstalledFlow> flows, Predicate<FlowCounterKey> exists) {
+        return read(new SwitchSnapshot(flows, List.of(), new TreeMap<>(), new TreeMap<>()), exists);
+    }
+
     /**
      * Returns the counters after another dump.
      *
-     * @param flows all our flows in the switch
+     * @param snapshot all our flows and meters in the switch
      * @param exists whether the counted object still exists; a total is removed when its object is gone and it has no
      *     flow
      */
-    public FlowCounters read(FlowMap<InstalledFlow> flows, Predicate<FlowCounterKey> exists) {
+    public FlowCounters read(SwitchSnapshot snapshot, Predicate<FlowCounterKey> exists) {
+        FlowMap<InstalledFlow> flows = snapshot.own();
         // Keep all flows except the slots, even uncounted ones: a counted flow may replace one and inherit its count.
         FlowMap<InstalledFlow> first = flows.headMap(firstKey(PipelineTable.SLOTS, SLOT_PRIORITY));
         FlowMap<InstalledFlow> second = flows.tailMap(firstKey(PipelineTable.SLOTS, SLOT_PRIORITY - 1));
@@ -64,7 +78,32 @@ public final class FlowCounters {
         Map<FlowCounterKey, PacketCount> increases = new HashMap<>();
         addIncreases(before, first, increases);
         addIncreases(after, second, increases);
-        return new FlowCounters(first, second, mergeTotals(increases, exists));
+        addMeterDrops(snapshot, increases);
+        return new FlowCounters(first, second, snapshot.meters(), mergeTotals(increases, exists));
+    }
+
+    /** A flow also counts the packets that its meter drops, so only the meter has their number. */
+    private void addMeterDrops(SwitchSnapshot snapshot, Map<FlowCounterKey, PacketCount> increases) {
+        SortedMap<Integer, Integer> pools = new TreeMap<>();
+        snapshot.own()
+                .headMap(firstKey(PipelineTable.SLOT_FUNCTION, PRIORITY_MAX))
+                .tailMap(firstKey(PipelineTable.CONNECTION_RATE, PRIORITY_MAX))
+                .values()
+                .forEach(installed -> ConnectionRateFlows.meterOf(installed.flow())
+                        .ifPresent(meter ->
+                                pools.put(meter, Cookie.pool(installed.flow().cookie()))));
+        pools.forEach((meter, pool) -> increases.merge(
+                new FlowCounterKey.Dropped(DropCause.RATE_LIMIT, PipelineTable.CONNECTION_RATE.id(), pool, 0),
+                increase(dropped(meters.get(meter)), dropped(snapshot.meters().get(meter))),
+                PacketCount::plus));
+    }
+
+    private static PacketCount dropped(@Nullable InstalledMeter meter) {
+        return meter == null ? PacketCount.ZERO : new PacketCount(meter.droppedPackets(), meter.droppedBytes());
+    }
+
+    private static PacketCount counted(@Nullable InstalledFlow flow) {
+        return flow == null ? PacketCount.ZERO : new PacketCount(flow.packets(), flow.bytes());
     }
 
     private SortedMap<FlowCounterKey, PacketCount> mergeTotals(
@@ -98,7 +137,7 @@ public final class FlowCounters {
                 other = others.hasNext() ? others.next() : null;
             }
             boolean known = other != null && other.flow().key().equals(key);
-            PacketCount increase = increase(known ? other : null, installed);
+            PacketCount increase = increase(counted(known ? other : null), counted(installed));
             FlowCounterKey.of(installed.flow())
                     .forEach(counted -> increases.merge(counted, increase, PacketCount::plus));
         }
@@ -109,12 +148,7 @@ public final class FlowCounters {
      * new. A higher count means the same flow, or a replacement that inherited the count. If it is neither, the result
      * is too low but never too high. The flow's age cannot decide, because it restarts in both cases.
      */
-    private static PacketCount increase(@Nullable InstalledFlow last, InstalledFlow next) {
-        PacketCount current = new PacketCount(next.packets(), next.bytes());
-        if (last == null) {
-            return current;
-        }
-        boolean same = next.packets() >= last.packets() && next.bytes() >= last.bytes();
-        return same ? current.since(new PacketCount(last.packets(), last.bytes())) : current;
+    private static PacketCount increase(PacketCount last, PacketCount next) {
+        return next.packets() >= last.packets() && next.bytes() >= last.bytes() ? next.since(last) : next;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
@@ -65,6 +66,16 @@ final class Headers {
 
     static Match from(Match ip, IpAddress source) {
         return ip.with(term(source(source.family()), source));
+    }
+
+    /** Restricts a match to the source addresses in a prefix's network. */
+    static Match fromNetwork(Match ip, InterfacePrefix prefix) {
+        Field field = source(prefix.address().family());
+        Match.Term all = term(field, prefix.address());
+        int hostBits = field.bits() - prefix.length();
+        long low = hostBits >= Long.SIZE ? 0 : -1L << hostBits;
+        long high = hostBits <= Long.SIZE ? -1L : -1L << (hostBits - Long.SIZE);
+        return ip.with(new Match.Term(field, all.high(), all.value(), all.maskHigh() & high, all.mask() & low));
     }
 
     static Match to(Match ip, IpAddress destination) {

@@ -31,6 +31,9 @@ final class ListenerFlows {
     static void add(SwitchIntent intent, FlowList flows) {
         SortedMap<Integer, Integer> depths = depths(intent.listeners());
         intent.listeners().forEach(listener -> add(intent, listener, depths, flows));
+        if (intent.listeners().stream().anyMatch(listener -> listener.connectionRate() > 0)) {
+            flows.addMiss(PipelineTable.CONNECTION_RATE);
+        }
         for (IpFamily family : IpFamily.values()) {
             for (Protocol transport : Protocol.values()) {
                 // Port 0 means that the packet was truncated before its ports.
@@ -59,11 +62,14 @@ final class ListenerFlows {
     private static void add(
             SwitchIntent intent, ServedListener listener, SortedMap<Integer, Integer> depths, FlowList flows) {
         listener(listener, instructions(intent, listener), depths.getOrDefault(listener.id(), 0), flows);
+        if (listener.connectionRate() > 0) {
+            ConnectionRateFlows.add(listener, intent.zones(), flows);
+        }
     }
 
     private static Instruction[] instructions(SwitchIntent intent, ServedListener listener) {
         int slots = SlotSets.activeSet(intent, listener);
-        PipelineTable next = SlotSets.nextTable(slots);
+        PipelineTable next = nextTable(listener, slots);
         List<Action> actions = new ArrayList<>(
                 List.of(new Action.SetField(Field.REG0, slots), new Action.SetField(Field.REG3, listener.id())));
         if (intent.forwardingOf(listener) != Forwarding.SOURCE_NAT) {
@@ -109,6 +115,14 @@ final class ListenerFlows {
                 match,
                 Cookie.of(Cookie.Kind.LISTENER, listener.poolId(), listener.id()),
                 instructions);
+    }
+
+    /** A rejected client opens no connection, so it does not count against the listener's rate. */
+    private static PipelineTable nextTable(ServedListener listener, int slots) {
+        PipelineTable next = SlotSets.nextTable(slots);
+        return next == PipelineTable.SLOT_FUNCTION && listener.connectionRate() > 0
+                ? PipelineTable.CONNECTION_RATE
+                : next;
     }
 
     /** A listener's port range. */

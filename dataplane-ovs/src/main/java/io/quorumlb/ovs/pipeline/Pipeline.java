@@ -61,6 +61,8 @@ public final class Pipeline {
         IngressFlows.add(intent, pipeline.flows);
         NeighbourAnnouncementFlows.add(intent, pipeline.flows);
         ResponderFlows.addShared(pipeline.flows);
+        SegmentClientFlows.addIngress(intent, pipeline.flows);
+        intent.probes().ifPresent(probes -> VipProbeFlows.add(intent, probes, pipeline.flows));
         ListenerFlows.add(intent, pipeline.flows);
         HandoverFlows.shared(pipeline.flows);
         SortedSet<Forwarding> modes = modes(intent);
@@ -104,6 +106,8 @@ public final class Pipeline {
                 && before.routers().equals(after.routers())
                 && before.slotFunction() == after.slotFunction()
                 && before.zones().equals(after.zones())
+                && before.segmentClients() == after.segmentClients()
+                && before.probes().equals(after.probes())
                 && before.pools().size() == after.pools().size();
         SortedSet<Integer> changed = new TreeSet<>();
         Iterator<ServedPool> others = after.pools().iterator();
@@ -164,6 +168,7 @@ public final class Pipeline {
                 listener.fallsBackTo(pool.id())
                         ? SlotFunctions.fallback(intent.slotFunction(), pool, listener)
                         : SlotFunctions.flow(intent.slotFunction(), pool, listener)));
+        SegmentClientFlows.addRejections(intent, pool, flows);
         SlotSets.add(pool, listeners, flows);
         HandoverFlows.add(pool, listeners, intent.datapath(), intent.zones(), flows);
         flowsOf(pool.forwarding()).addPool(pool, listeners);

@@ -17,6 +17,8 @@ public enum PipelineTable {
     YIELD(3),
     /** Finds the listener. */
     LISTENER(8),
+    /** Limits a listener's new connections per second. */
+    CONNECTION_RATE(9),
     /** Hashes addresses, protocol and ports to a slot. */
     SLOT_FUNCTION(10),
     /** Finds the member that owns the slot. */
@@ -71,6 +73,8 @@ public enum PipelineTable {
     CLIENT_REPLY(63),
     /** Source NAT: sends a reply to the client or its router. */
     CLIENT_HOP(64),
+    /** Passes the replies to probes of a VIP to the host. */
+    PROBE_REPLY(70),
     /** Shows which generation the switch holds; no packet reaches it. */
     MARKER(250);
 

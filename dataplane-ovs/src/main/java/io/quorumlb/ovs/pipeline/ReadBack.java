@@ -64,12 +64,15 @@ public final class ReadBack {
     }
 
     /**
-     * Returns the pools that a delta affects; empty if it changes a flow that belongs to no pool.
+     * Returns the pools that a delta affects; empty if it changes a meter, or a flow that belongs to no pool.
      *
      * @param installed our flows before the change
      */
     public static Optional<SortedSet<Integer>> affectedPools(
             FlowDelta delta, SortedMap<FlowKey, InstalledFlow> installed) {
+        if (delta.changesMeters()) {
+            return Optional.empty();
+        }
         SortedSet<Integer> pools = new TreeSet<>();
         delta.putGroups().forEach(group -> pools.add(SlotFunctions.poolOf(group.id())));
         delta.deleteGroups().forEach(group -> pools.add(SlotFunctions.poolOf(group)));
@@ -90,7 +93,9 @@ public final class ReadBack {
      * a port.
      */
     public static Optional<SortedSet<Integer>> changedPools(SwitchSnapshot before, SwitchSnapshot now) {
-        if (!before.ports().equals(now.ports()) || !before.groups().equals(now.groups())) {
+        if (!before.ports().equals(now.ports())
+                || !before.groups().equals(now.groups())
+                || !before.hasSameMeters(now)) {
             return Optional.empty();
         }
         SortedSet<Integer> pools = new TreeSet<>();
@@ -103,11 +108,12 @@ public final class ReadBack {
      *
      * @param full the last full snapshot
      * @param pools the pools that were dumped again
-     * @param partial their flows, with all ports and groups
+     * @param partial their flows, with all ports, groups and meters
      */
     public static SwitchSnapshot merge(SwitchSnapshot full, SortedSet<Integer> pools, SwitchSnapshot partial) {
         FlowMap<InstalledFlow> others = full.own().filtered(inPools(pools).negate());
-        return new SwitchSnapshot(others.with(partial.own()), full.foreign(), partial.ports(), partial.groups());
+        return new SwitchSnapshot(
+                others.with(partial.own()), full.foreign(), partial.ports(), partial.groups(), partial.meters());
     }
 
     /** Returns our flows whose cookies name one of the pools, without counters. */

@@ -219,8 +219,8 @@ final class ResponderFlows {
     static void addShared(FlowList flows) {
         for (IpFamily family : IpFamily.values()) {
             addEcho(family, flows);
-            addIcmpErrors(PipelineTable.ECHO, ALWAYS, family, flows);
-            addIcmpErrors(PipelineTable.UN_DNAT, TrafficPriority.ERROR, family, flows);
+            addIcmpErrors(PipelineTable.ECHO, ALWAYS, Cookie.Kind.ICMP_ERROR, family, flows);
+            addIcmpErrors(PipelineTable.UN_DNAT, TrafficPriority.ERROR, Cookie.Kind.ICMP_ERROR, family, flows);
             flows.add(PipelineTable.ECHO, OTHERS, Headers.icmp(family), Cookie.of(Cookie.Kind.ICMP, 0, 0));
         }
         // Needs its own table: only a flow that matches advertisements may set the target link-layer address.
@@ -233,14 +233,9 @@ final class ResponderFlows {
     }
 
     /** Errors go to the controller because the switch cannot parse the quoted packet. */
-    private static void addIcmpErrors(PipelineTable table, int priority, IpFamily family, FlowList flows) {
+    static void addIcmpErrors(PipelineTable table, int priority, Cookie.Kind kind, IpFamily family, FlowList flows) {
         for (Match error : errors(family)) {
-            flows.add(
-                    table,
-                    priority,
-                    error,
-                    Cookie.of(Cookie.Kind.ICMP_ERROR, 0, 0),
-                    new Instruction.ApplyActions(errorToController()));
+            flows.add(table, priority, error, Cookie.of(kind, 0, 0), new Instruction.ApplyActions(errorToController()));
         }
     }
 

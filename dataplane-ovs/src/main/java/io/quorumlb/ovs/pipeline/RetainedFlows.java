@@ -5,8 +5,10 @@ import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Group;
+import io.quorumlb.ovs.flow.InstalledMeter;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -86,6 +88,19 @@ public record RetainedFlows(SortedSet<Integer> pools, List<ServedListener> liste
         merged.keySet().removeIf(group -> !usesGroupOf(SlotFunctions.poolOf(group)));
         merged.putAll(desired);
         return merged;
+    }
+
+    /** Returns the desired meters, and the installed ones that a retained flow needs, by ID. */
+    public SortedMap<Integer, Meter> mergeMeters(
+            SortedMap<Integer, Meter> desired, SortedMap<Integer, InstalledMeter> installed, List<Flow> merged) {
+        SortedMap<Integer, Meter> meters = new TreeMap<>(desired);
+        for (Flow flow : isEmpty() ? List.<Flow>of() : merged) {
+            ConnectionRateFlows.meterOf(flow)
+                    .ifPresent(id -> Optional.ofNullable(installed.get(id))
+                            .flatMap(InstalledMeter::meter)
+                            .ifPresent(meter -> meters.putIfAbsent(id, meter)));
+        }
+        return meters;
     }
 
     private boolean usesGroupOf(int pool) {

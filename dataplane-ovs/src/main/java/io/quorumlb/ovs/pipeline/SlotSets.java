@@ -108,9 +108,18 @@ public final class SlotSets {
                     REJECT_PRIORITY,
                     Match.of().with(Field.REG0, reject(pool.id())),
                     Cookie.of(Cookie.Kind.REJECT, pool.id(), 0),
-                    Instruction.ApplyActions.of(
-                            new Action.ToMeter(REJECT_METER.id()), new Action.Controller(QUOTED_BYTES)));
+                    rejection());
         }
+    }
+
+    /** Returns the instruction that has the controller reject a client. */
+    static Instruction rejection() {
+        return Instruction.ApplyActions.of(new Action.ToMeter(REJECT_METER.id()), new Action.Controller(QUOTED_BYTES));
+    }
+
+    /** Matches the packets that use one of a pool's slot sets. */
+    static Match ofPool(int poolId) {
+        return Match.of().with(Field.REG0, poolId, FAIL_OPEN - 1);
     }
 
     private static void add(

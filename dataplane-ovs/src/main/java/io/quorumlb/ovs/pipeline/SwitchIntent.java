@@ -36,6 +36,9 @@ import java.util.TreeSet;
  * @param slotFunction the hash that assigns slots to TCP connections
  * @param datapath the datapath type, which determines the available actions
  * @param zones the conntrack zones that the flows use
+ * @param segmentClients whether hosts in the segments that call a VIP are served or rejected; otherwise their packets
+ *     are dropped, as the released flows do
+ * @param probes the paths of health checks to VIPs; empty if there are none
  */
 public record SwitchIntent(
         Port uplink,
@@ -46,13 +49,40 @@ public record SwitchIntent(
         SortedSet<IpAddress> routers,
         SlotFunction slotFunction,
         DatapathType datapath,
-        ConntrackZones zones) {
+        ConntrackZones zones,
+        boolean segmentClients,
+        Optional<VipProbes> probes) {
     public SwitchIntent {
         routers = Collections.unmodifiableSortedSet(new TreeSet<>(routers));
         nextHops = Collections.unmodifiableSortedMap(new TreeMap<>(nextHops));
         segments = Collections.unmodifiableSortedMap(new TreeMap<>(segments));
         listeners = List.copyOf(listeners);
         pools = List.copyOf(pools);
+    }
+
+    /** Creates an intent that drops the requests from segments and has no probes of VIPs. */
+    public SwitchIntent(
+            Port uplink,
+            SortedMap<IpFamily, MacAddress> nextHops,
+            SortedMap<String, SegmentPort> segments,
+            List<ServedListener> listeners,
+            List<ServedPool> pools,
+            SortedSet<IpAddress> routers,
+            SlotFunction slotFunction,
+            DatapathType datapath,
+            ConntrackZones zones) {
+        this(
+                uplink,
+                nextHops,
+                segments,
+                listeners,
+                pools,
+                routers,
+                slotFunction,
+                datapath,
+                zones,
+                false,
+                Optional.empty());
     }
 
     /** Creates the intent of a node without a configured zone range. */
@@ -74,28 +104,85 @@ public record SwitchIntent(
                 routers,
                 slotFunction,
                 datapath,
-                new ConntrackZones.ByPoolId());
+                new ConntrackZones.ByPoolId(),
+                false,
+                Optional.empty());
     }
 
     /** Returns this intent with other conntrack zones. */
     public SwitchIntent with(ConntrackZones other) {
-        return new SwitchIntent(uplink, nextHops, segments, listeners, pools, routers, slotFunction, datapath, other);
+        return new SwitchIntent(
+                uplink,
+                nextHops,
+                segments,
+                listeners,
+                pools,
+                routers,
+                slotFunction,
+                datapath,
+                other,
+                segmentClients,
+                probes);
     }
 
     /** Returns this intent with another slot function. */
     public SwitchIntent withSlotFunction(SlotFunction other) {
-        return new SwitchIntent(uplink, nextHops, segments, listeners, pools, routers, other, datapath, zones);
+        return new SwitchIntent(
+                uplink, nextHops, segments, listeners, pools, routers, other, datapath, zones, segmentClients, probes);
     }
 
     /** Returns this intent with other segments. */
     public SwitchIntent withSegments(SortedMap<String, SegmentPort> other) {
-        return new SwitchIntent(uplink, nextHops, other, listeners, pools, routers, slotFunction, datapath, zones);
+        return new SwitchIntent(
+                uplink,
+                nextHops,
+                other,
+                listeners,
+                pools,
+                routers,
+                slotFunction,
+                datapath,
+                zones,
+                segmentClients,
+                probes);
     }
 
     /** Returns this intent with other listeners and pools. */
     public SwitchIntent with(List<ServedListener> otherListeners, List<ServedPool> otherPools) {
         return new SwitchIntent(
-                uplink, nextHops, segments, otherListeners, otherPools, routers, slotFunction, datapath, zones);
+                uplink,
+                nextHops,
+                segments,
+                otherListeners,
+                otherPools,
+                routers,
+                slotFunction,
+                datapath,
+                zones,
+                segmentClients,
+                probes);
+    }
+
+    /** Returns this intent with the given treatment of clients in segments. */
+    public SwitchIntent withSegmentClients(boolean handled) {
+        return new SwitchIntent(
+                uplink, nextHops, segments, listeners, pools, routers, slotFunction, datapath, zones, handled, probes);
+    }
+
+    /** Returns this intent with other probe paths. */
+    public SwitchIntent withProbes(Optional<VipProbes> other) {
+        return new SwitchIntent(
+                uplink,
+                nextHops,
+                segments,
+                listeners,
+                pools,
+                routers,
+                slotFunction,
+                datapath,
+                zones,
+                segmentClients,
+                other);
     }
 
     /** Returns the pool with this ID, if it is served. */

@@ -145,8 +145,10 @@ class EveryEncoderTest {
         requests.put("RequestEncoder.flowMonitorRequest", out -> RequestEncoder.flowMonitorRequest(7, out));
         requests.put("RequestEncoder.groupsRequest", out -> RequestEncoder.groupsRequest(8, out));
         requests.put("RequestEncoder.subscribePacketIns", out -> RequestEncoder.subscribePacketIns(9, out));
-        requests.put("RequestEncoder.addMeter", out -> RequestEncoder.addMeter(new Meter(7, 1000, 200), 9, out));
-        requests.put("RequestEncoder.modifyMeter", out -> RequestEncoder.modifyMeter(new Meter(7, 1000, 200), 9, out));
+        requests.put("MeterCodec.add", out -> MeterCodec.add(new Meter(7, 1000, 200), 9, out));
+        requests.put("MeterCodec.delete", out -> MeterCodec.delete(0x5155_0007, 9, out));
+        requests.put("MeterCodec.request", out -> MeterCodec.request(Wire.OFPMP_METER_DESC, 9, out));
+        requests.put("MeterCodec.modify", out -> MeterCodec.modify(new Meter(7, 1000, 200), 9, out));
         requests.put("RequestEncoder.flushZone", out -> RequestEncoder.flushZone(7, 9, out));
         var flush = new PacketInResponse.FlushConnection(
                 7, IpAddress.parse("10.40.0.10"), IpAddress.parse("10.99.0.10"), 6, 4711, 80);
@@ -305,7 +307,8 @@ class EveryEncoderTest {
     @Test
     void everyRequestHasAnEntry() {
         var methods = new TreeSet<String>();
-        for (Class<?> encoder : List.of(RequestEncoder.class, FlowModEncoder.class, GroupCodec.class)) {
+        for (Class<?> encoder :
+                List.of(RequestEncoder.class, FlowModEncoder.class, GroupCodec.class, MeterCodec.class)) {
             for (Method method : encoder.getDeclaredMethods()) {
                 boolean writes = Arrays.asList(method.getParameterTypes()).contains(ByteBuf.class);
                 boolean open = !Modifier.isPrivate(method.getModifiers()) && !method.isSynthetic();

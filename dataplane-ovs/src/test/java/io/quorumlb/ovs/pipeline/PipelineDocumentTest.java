@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
@@ -19,6 +20,7 @@ import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.testbed.DirectFixture;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.EmptyPoolFixture;
 import io.quorumlb.ovs.testbed.FlatFixture;
@@ -51,6 +53,7 @@ class PipelineDocumentTest {
                     ownedVip(2),
                     sharing(IpFamily.IPV4),
                     sharing(IpFamily.IPV6),
+                    directAndLimited(),
                     EmptyPoolFixture.empty(_ -> new EmptyPolicy.FailOpen()),
                     EmptyPoolFixture.empty(_ -> new EmptyPolicy.Reject()),
                     EmptyPoolFixture.empty(EmptyPoolFixture::fallback))
@@ -106,6 +109,24 @@ class PipelineDocumentTest {
                         .filter(_ -> flow.key().table() == PipelineTable.CLAIM_REVISION.id())
                         .map(term -> Long.numberOfTrailingZeros(term.mask()))
                         .orElse(0);
+    }
+
+    /** Returns a node that handles clients in segments, limits all listeners, and has one direct pool with a probe. */
+    private static SwitchIntent directAndLimited() {
+        SwitchIntent intent = SegmentClientPacketsTest.intent();
+        var path = new VipProbes.Path(
+                "p2",
+                DualStackFixture.ROUTER,
+                DualStackFixture.vip(IpFamily.IPV4, 1),
+                DualStackFixture.gateways(IpFamily.IPV4, 20).getFirst());
+        return intent.with(
+                        intent.listeners().stream()
+                                .map(listener -> listener.withConnectionRate(100))
+                                .toList(),
+                        intent.pools().stream()
+                                .map(pool -> pool.id() == first().id() ? pool.with(Forwarding.DIRECT) : pool)
+                                .toList())
+                .withProbes(Optional.of(new VipProbes(DirectFixture.PROBE_PORT, new TreeSet<>(List.of(path)))));
     }
 
     private static ServedPool first() {

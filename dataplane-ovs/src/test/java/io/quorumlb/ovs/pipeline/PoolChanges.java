@@ -50,7 +50,8 @@ public final class PoolChanges {
     private static FlowDelta missing(OvsDatapath node, SwitchIntent intent) throws Exception {
         SwitchSnapshot held = node.readBack();
         return FlowDelta.between(held.ownFlows(), Pipeline.flows(intent))
-                .withGroups(held.groups(), SlotFunctions.groups(intent));
+                .withGroups(held.groups(), SlotFunctions.groups(intent))
+                .withMeters(held.meters(), ConnectionRateFlows.meters(intent));
     }
 
     /** Returns the site while the first member of each pool is drained. */
@@ -78,14 +79,16 @@ public final class PoolChanges {
         var definition = pool.table().definition();
         SlotTable table = SlotTable.build(
                 PoolDefinition.of(definition.version(), definition.poolId(), definition.slots(), members));
-        return TestIntents.pool(pool.id(), pool.generation() + 1, table.digest(), table, pool.members());
+        return TestIntents.pool(pool.id(), pool.generation() + 1, table.digest(), table, pool.members())
+                .with(pool.forwarding());
     }
 
     /** Returns the pool with the table of another recipe and number of slots. */
     static ServedPool upgraded(ServedPool pool, HashAlgoVersion version, int slots) {
         SlotTable table = SlotTable.build(PoolDefinition.of(
                 version, pool.id(), slots, pool.table().definition().members()));
-        return TestIntents.pool(pool.id(), pool.generation() + 1, table.digest(), table, pool.members());
+        return TestIntents.pool(pool.id(), pool.generation() + 1, table.digest(), table, pool.members())
+                .with(pool.forwarding());
     }
 
     /**

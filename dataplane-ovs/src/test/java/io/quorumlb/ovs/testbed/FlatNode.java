@@ -13,6 +13,7 @@ import io.quorumlb.ovs.install.OvsBridge;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.packet.AddressFrame;
+import io.quorumlb.ovs.pipeline.ConnectionRateFlows;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.SlotFunctions;
@@ -115,7 +116,8 @@ public final class FlatNode implements AutoCloseable {
     public FlowDelta delta(SwitchIntent desired) throws DatapathException {
         SwitchSnapshot snapshot = datapath().readBack();
         return FlowDelta.between(snapshot.ownFlows(), Pipeline.flows(desired))
-                .withGroups(snapshot.groups(), SlotFunctions.groups(desired));
+                .withGroups(snapshot.groups(), SlotFunctions.groups(desired))
+                .withMeters(snapshot.meters(), ConnectionRateFlows.meters(desired));
     }
 
     /** Adds tc filters for more addresses. */

@@ -125,9 +125,18 @@ final class SimEffectPerformer {
 
     private void probe(ProbeTarget target) {
         int host = SimTopology.host(target.key().ipv4().orElseThrow());
-        MemberHosts.Answer found = node.ovs.carriesOwnTraffic(SimTopology.segmentOf(host))
-                ? world.hosts.probe(node.id, host, target.monitor())
-                : MemberHosts.timeout(target.monitor());
+        var vips = new SimVipProbe(world, node, target, world.hosts.mac(host));
+        if (!target.vips().isEmpty() && !vips.isReflected()) {
+            later(
+                    target.timeout(),
+                    new NodeEvent.ProbeNotSent(target.memberId(), target.number(), "the switch does not forward"));
+            return;
+        }
+        boolean carried = target.vips().isEmpty()
+                ? node.ovs.carriesOwnTraffic(SimTopology.segmentOf(host))
+                : vips.reachesMember();
+        MemberHosts.Answer found =
+                carried ? world.hosts.probe(node.id, host, target.monitor()) : MemberHosts.timeout(target.monitor());
         later(
                 found.after(),
                 new NodeEvent.ProbeFinished(

@@ -203,6 +203,11 @@ final class SimSwitch {
         return model.trace(packet, memory);
     }
 
+    /** Returns true if the switch is neither stopped nor frozen. */
+    boolean forwards() {
+        return stops == 0 && freezes == 0;
+    }
+
     /** Returns true if the node's probes to the segment leave and come back. */
     boolean carriesOwnTraffic(String segment) {
         if (stops > 0 || freezes > 0) {

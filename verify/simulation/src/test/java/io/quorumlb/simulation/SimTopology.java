@@ -112,6 +112,7 @@ final class SimTopology {
             ports.put("x-" + network, new SwitchPort(port, "x-" + network, new MacAddress(port)));
             ports.put(network, new SwitchPort(internal(network), network, ownMac(node, network)));
         }
+        ports.put(SimVipProbe.PORT.name(), SimVipProbe.PORT);
         return ports;
     }
 

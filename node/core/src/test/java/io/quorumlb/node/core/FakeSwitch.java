@@ -8,12 +8,14 @@ import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.FlowMap;
 import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.InstalledMeter;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.pipeline.Cookie;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -24,6 +26,8 @@ public final class FakeSwitch {
     final SortedMap<FlowKey, Flow> flows = new TreeMap<>();
     final SortedMap<String, SwitchPort> ports = new TreeMap<>();
     final SortedMap<Integer, Group> groups = new TreeMap<>();
+
+    final SortedMap<Integer, InstalledMeter> meters = new TreeMap<>();
 
     /** Packets of a hundred bytes that rows have counted; others none. */
     final SortedMap<FlowKey, Long> packets = new TreeMap<>();
@@ -56,6 +60,7 @@ public final class FakeSwitch {
         copy.flows.putAll(flows);
         copy.ports.putAll(ports);
         copy.groups.putAll(groups);
+        copy.meters.putAll(meters);
         copy.packets.putAll(packets);
         return copy;
     }
@@ -73,7 +78,7 @@ public final class FakeSwitch {
         FlowMap<InstalledFlow> own = snapshot()
                 .own()
                 .filtered(held -> pools.contains(Cookie.pool(held.flow().cookie())));
-        return new NodeEvent.PoolsRead(pools, new SwitchSnapshot(own, List.of(), ports, groups), flowModsSent);
+        return new NodeEvent.PoolsRead(pools, new SwitchSnapshot(own, List.of(), ports, groups, meters), flowModsSent);
     }
 
     private SwitchSnapshot snapshot() {
@@ -84,7 +89,7 @@ public final class FakeSwitch {
             boolean ours = (flow.cookie() & Cookie.OWNER_MASK) == Cookie.OWNER;
             (ours ? own : foreign).add(new InstalledFlow(flow, counted, 100 * counted));
         });
-        return new SwitchSnapshot(FlowMap.of(own, held -> held.flow().key()), foreign, ports, groups);
+        return new SwitchSnapshot(FlowMap.of(own, held -> held.flow().key()), foreign, ports, groups, meters);
     }
 
     NodeEvent change(FlowDelta delta) {
@@ -96,6 +101,8 @@ public final class FakeSwitch {
         }
         delta.putGroups().forEach(group -> groups.put(group.id(), group));
         delta.deleteGroups().forEach(groups::remove);
+        delta.putMeters().forEach(meter -> meters.put(meter.id(), new InstalledMeter(Optional.of(meter), 0, 0)));
+        delta.deleteMeters().forEach(meters::remove);
         delta.delete().forEach(flows::remove);
         delta.add().stream()
                 .filter(flow -> !refusesSilently.contains(flow.key()))

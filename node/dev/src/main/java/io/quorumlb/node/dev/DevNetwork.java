@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.NetworkView;
@@ -40,6 +41,9 @@ final class DevNetwork {
     /** The nodes' addresses in a segment that has no routable network. */
     private static final String OTHER_ADDRESS = "198.51.100.";
 
+    /** Above the numbers of all attachments. */
+    private static final int PROBE_PORT = 0xf000;
+
     private static final int HOST_OFFSET = 10;
 
     private static final MacAddress ROUTER = MacAddress.parse("02:00:00:00:ff:01");
@@ -63,6 +67,7 @@ final class DevNetwork {
         this.number = number;
         this.ports = ports;
         attach(UPLINK);
+        ports.accept(new SwitchPort(PROBE_PORT, ProbeNetwork.INTERFACE, new MacAddress(LOCAL_MACS)));
     }
 
     /** Returns the next hops of both address families. */

@@ -7,7 +7,9 @@ import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.FlowMap;
 import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.InstalledMeter;
 import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.install.CookieOwner;
@@ -28,7 +30,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The flows and groups of a simulated switch, with OpenFlow semantics. */
+/** The flows, groups and meters of a simulated switch, with OpenFlow semantics. */
 final class FlowTables {
     private static final int PACKET_BYTES = 60;
 
@@ -51,6 +53,7 @@ final class FlowTables {
     private final CookieOwner owner;
     private final NavigableMap<FlowKey, FlowEntry> flows = new TreeMap<>();
     private final SortedMap<Integer, Group> groups = new TreeMap<>();
+    private final SortedMap<Integer, InstalledMeter> meters = new TreeMap<>();
     private final Map<Integer, Integer> limits = new TreeMap<>();
 
     FlowTables(CookieOwner owner) {
@@ -75,7 +78,7 @@ final class FlowTables {
                 foreign.add(entry.installed());
             }
         });
-        return new SwitchSnapshot(FlowMap.of(own), foreign, new TreeMap<>(ports), groups);
+        return new SwitchSnapshot(FlowMap.of(own), foreign, new TreeMap<>(ports), groups, meters);
     }
 
     void count(FlowKey key) {
@@ -88,7 +91,11 @@ final class FlowTables {
 
     /** Applies the controller's change atomically, or rejects all of it. */
     void change(FlowDelta delta) throws DatapathException {
+        delta.putMeters().forEach(this::putMeter);
         for (Flow flow : delta.add()) {
+            if (actions(flow).anyMatch(this::usesMissingMeter)) {
+                throw rejected("METER_MOD_FAILED/OFPMMFC_INVALID_METER", flow);
+            }
             Optional<String> rejection = FlowRules.validate(flow);
             if (rejection.isPresent()) {
                 throw rejected(rejection.get(), flow);
@@ -114,6 +121,7 @@ final class FlowTables {
         flows.clear();
         flows.putAll(after);
         flows.values().removeIf(entry -> orphaned.contains(entry.flow.cookie()));
+        delta.deleteMeters().forEach(this::removeMeter);
     }
 
     /** Executes the learn actions of a flow that a packet has matched. Returns true if that added a flow. */
@@ -136,12 +144,28 @@ final class FlowTables {
     }
 
     private static Stream<Action.Learn> learnActions(FlowEntry entry) {
-        return entry.flow.instructions().stream()
-                .flatMap(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
+        return actions(entry.flow).filter(Action.Learn.class::isInstance).map(Action.Learn.class::cast);
+    }
+
+    private boolean usesMissingMeter(Action action) {
+        return action instanceof Action.ToMeter(int id) && owner.ownsMeter(id) && !meters.containsKey(id);
+    }
+
+    private static Stream<Action> actions(Flow flow) {
+        return flow.instructions().stream()
+                .flatMap(instruction -> instruction instanceof Instruction.ApplyActions(List<Action> actions)
                         ? actions.stream()
-                        : Stream.empty())
-                .filter(Action.Learn.class::isInstance)
-                .map(Action.Learn.class::cast);
+                        : Stream.empty());
+    }
+
+    void putMeter(Meter meter) {
+        meters.put(meter.id(), new InstalledMeter(Optional.of(meter), 0, 0));
+    }
+
+    /** Removes a meter and the flows that use it. */
+    void removeMeter(int id) {
+        meters.remove(id);
+        flows.values().removeIf(entry -> actions(entry.flow).anyMatch(new Action.ToMeter(id)::equals));
     }
 
     private boolean exceedsLimit(Collection<FlowKey> keys, int table) {
@@ -163,6 +187,7 @@ final class FlowTables {
     void clear() {
         flows.clear();
         groups.clear();
+        meters.clear();
     }
 
     void limit(int table, int maxFlows) {
@@ -200,10 +225,7 @@ final class FlowTables {
     /** Removes a group and the flows that use it. */
     boolean removeGroup(int id) {
         boolean existed = groups.remove(id) != null;
-        flows.values()
-                .removeIf(entry -> entry.flow.instructions().stream()
-                        .anyMatch(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
-                                && actions.contains(new Action.ToGroup(id))));
+        flows.values().removeIf(entry -> actions(entry.flow).anyMatch(new Action.ToGroup(id)::equals));
         return existed;
     }
 }

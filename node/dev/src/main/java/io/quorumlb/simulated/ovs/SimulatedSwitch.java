@@ -35,7 +35,7 @@ import java.util.function.UnaryOperator;
  * limit.
  *
  * <p>Differences from Open vSwitch: counters update immediately; among flows of equal priority the lower key wins,
- * which OpenFlow leaves undefined; flows never time out; actions and matches that quorumlb never writes are
+ * which OpenFlow leaves undefined; flows never time out; meters never drop; actions and matches that quorumlb never writes are
  * unsupported.
  */
 public final class SimulatedSwitch implements Datapath {
@@ -103,7 +103,7 @@ public final class SimulatedSwitch implements Datapath {
             SwitchSnapshot snapshot = snapshot();
             FlowMap<InstalledFlow> own = snapshot.own()
                     .filtered(held -> pools.contains(Cookie.pool(held.flow().cookie())));
-            return new SwitchSnapshot(own, List.of(), snapshot.ports(), snapshot.groups());
+            return new SwitchSnapshot(own, List.of(), snapshot.ports(), snapshot.groups(), snapshot.meters());
         }
 
         @Override

@@ -57,9 +57,7 @@ public final class NetworkReconciler implements AutoCloseable {
     /** Starts reconciling every two seconds. */
     public static NetworkReconciler start(NetworkSettings settings) {
         var reconciler = new NetworkReconciler(settings);
-        if (settings.isManaged() || settings.datapathType() == DatapathType.SYSTEM) {
-            reconciler.thread.start();
-        }
+        reconciler.thread.start();
         return reconciler;
     }
 
@@ -90,6 +88,10 @@ public final class NetworkReconciler implements AutoCloseable {
                 setUp = true;
                 ensure(link.interfaceName(), port::drift, port::repair);
             }
+        }
+        if (ProbePort.exists()) {
+            // Also without setup: an operator who manages the bridge only has to add the port.
+            ensure(ProbePort.NAME, ProbePort::drift, ProbePort::repair);
         }
         for (SharedLink link : settings.shared()) {
             ensure(link.interfaceName(), () -> drift(link), () -> repair(link));

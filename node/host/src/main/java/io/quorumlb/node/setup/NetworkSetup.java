@@ -127,6 +127,7 @@ public final class NetworkSetup {
         SortedSet<String> desired = new TreeSet<>(settings.physical());
         settings.links().forEach(link -> desired.add(link.interfaceName()));
         settings.shared().forEach(link -> desired.add(link.switchEnd()));
+        desired.add(ProbePort.NAME);
         List<SetupTask> tasks = new ArrayList<>(new UndoTasks(settings, configuration).ports(desired));
         tasks.addAll(inSwitch.bridge());
         if (settings.datapathType() == DatapathType.SYSTEM) {
@@ -146,6 +147,7 @@ public final class NetworkSetup {
         for (SharedLink link : settings.shared()) {
             tasks.addAll(new SharedLinkTasks(settings, configuration, link).all());
         }
+        tasks.addAll(ProbePort.tasks(inSwitch));
         tasks.add(inSwitch.version());
         return tasks;
     }

@@ -90,18 +90,20 @@ final class SwitchTasks {
 
     /** Returns the tasks for a network's ports. */
     List<SetupTask> ports(NetworkLink link) {
-        return List.of(
-                port(link.physical(), link.name()),
-                new SetupTask(
-                        "%s is an internal port with MAC address %s".formatted(link.interfaceName(), link.mac()),
-                        () -> isAttached(link.interfaceName())
-                                && configuration
-                                        .layout()
-                                        .port(link.interfaceName())
-                                        .filter(port ->
-                                                port.mac().equals(link.mac().toString()))
-                                        .isPresent(),
-                        () -> add(link.interfaceName(), "internal", Optional.of(link.mac()))));
+        return List.of(port(link.physical(), link.name()), internalPort(link.interfaceName(), link.mac()));
+    }
+
+    /** Returns the task that adds an internal port. */
+    SetupTask internalPort(String name, MacAddress mac) {
+        return new SetupTask(
+                "%s is an internal port with MAC address %s".formatted(name, mac),
+                () -> isAttached(name)
+                        && configuration
+                                .layout()
+                                .port(name)
+                                .filter(port -> port.mac().equals(mac.toString()))
+                                .isPresent(),
+                () -> add(name, "internal", Optional.of(mac)));
     }
 
     /** Returns the task that makes an existing interface the bridge's port towards a network. */

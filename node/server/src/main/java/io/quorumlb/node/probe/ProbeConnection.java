@@ -25,7 +25,7 @@ final class ProbeConnection implements ProbeStream, AutoCloseable {
      * @throws LocalSendException if nothing could be sent
      */
     ProbeConnection(ProbeTarget target, Deadline deadline, GracefulCloser closer) throws IOException {
-        this.channel = TcpConnector.open(target.source(), target.destination(), deadline);
+        this.channel = TcpConnector.open(target.source(), target.socketAddress(), deadline);
         this.wire = new PlainStream(channel.socket(), deadline);
         this.closer = closer;
         this.stream = wire;

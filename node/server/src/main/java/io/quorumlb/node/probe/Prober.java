@@ -45,6 +45,10 @@ public final class Prober {
      * anything was sent is a local error and does not count as a probe.
      */
     public ProbeAttempt<ProbeResult> probe(ProbeTarget target) {
+        return target.vips().isEmpty() ? check(target) : new VipProbe(target, this::check).run();
+    }
+
+    private ProbeAttempt<ProbeResult> check(ProbeTarget target) {
         try {
             return new ProbeAttempt.Sent<>(
                     switch (target.monitor().check()) {

@@ -43,7 +43,7 @@ final class UdpProbe {
         try {
             // A connected socket receives only from the member, and also gets its ICMP errors.
             socket.connect(TcpConnector.socketAddress(
-                    target.destination().address(), target.destination().port()));
+                    target.socketAddress().address(), target.socketAddress().port()));
             socket.send(new DatagramPacket(payload, payload.length));
         } catch (IOException e) {
             throw new LocalSendException(target.source(), e);

@@ -45,6 +45,9 @@ import java.util.stream.Stream;
 
 /** Computes the desired switch state from the committed state and this node's network state. */
 public final class SwitchIntents {
+    /** Below this feature level the flows stay the released ones, which drop requests from segments. */
+    private static final int SEGMENT_CLIENTS_LEVEL = 2;
+
     private SwitchIntents() {}
 
     /**
@@ -262,20 +265,23 @@ public final class SwitchIntents {
                 new TreeSet<>(step.settings.nextHops().values()),
                 step.log.cluster().slotFunction(),
                 step.settings.datapath(),
-                step.settings.conntrackZones()));
+                step.settings.conntrackZones(),
+                step.log.cluster().featureLevel() >= SEGMENT_CLIENTS_LEVEL,
+                VipProbePaths.desired(step, snapshot, segments)));
     }
 
     private static ServedListener served(Model model, Listener listener) {
         return new ServedListener(
-                        listener.id(),
-                        listener.poolId(),
-                        listener.vip(),
-                        listener.traffic(),
-                        listener.hash(),
-                        listener.whenEmpty(),
-                        model.fallbackOf(listener).map(Pool::id),
-                        listener.affinity() == Affinity.REMEMBERED)
-                .with(model.forwardingOf(listener.poolId()));
+                listener.id(),
+                listener.poolId(),
+                listener.vip(),
+                listener.traffic(),
+                listener.hash(),
+                listener.whenEmpty(),
+                model.fallbackOf(listener).map(Pool::id),
+                listener.affinity() == Affinity.REMEMBERED,
+                listener.connectionRate(),
+                model.forwardingOf(listener.poolId()));
     }
 
     /** Returns the attachment's ports and addresses; empty while the switch or the kernel lacks them. */

@@ -42,7 +42,10 @@ public final class ProbeScheduler {
         MemberProbe probe = step.probes.get(memberId);
         Optional<HealthMonitor> monitor = step.monitor(memberId);
         if (probe != null && monitor.isPresent()) {
-            MemberProbe noted = probe.withQueue(probe.queue().ended(number, result, step.now));
+            MemberProbe noted = probe.withQueue(
+                    ProbeRoute.counts(step, memberId, result)
+                            ? probe.queue().ended(number, result, step.now)
+                            : probe.queue().without(number));
             step.putProbe(memberId, countResults(step, memberId, noted, monitor.get()));
         }
     }
@@ -211,10 +214,10 @@ public final class ProbeScheduler {
             recheck(step, member, monitor, probe);
             return;
         }
-        Optional<IpAddress> source = normal ? source(step, member) : Optional.empty();
-        if (source.isPresent()) {
+        Optional<ProbeRoute> route = normal ? route(step, member) : Optional.empty();
+        if (route.isPresent()) {
             MemberProbe started = probe.started(step.now, next(step, member, monitor), monitor);
-            start(step, member, monitor, source.get(), started);
+            start(step, member, monitor, route.get(), started);
         } else if (known != null && !probe.equals(known)) {
             step.putProbe(member.id(), probe);
         }
@@ -222,12 +225,12 @@ public final class ProbeScheduler {
 
     /** Starts an extra probe, unless the node-wide budget for extra probes is exhausted. */
     private static void recheck(StepContext step, Member member, HealthMonitor monitor, MemberProbe probe) {
-        Optional<IpAddress> source = source(step, member);
-        if (source.isEmpty()) {
+        Optional<ProbeRoute> route = route(step, member);
+        if (route.isEmpty()) {
             step.putProbe(member.id(), probe);
         } else if (step.rechecks.permits(step.now)) {
             step.rechecks = step.rechecks.spend(step.now);
-            start(step, member, monitor, source.get(), probe.rechecked(step.now, monitor));
+            start(step, member, monitor, route.get(), probe.rechecked(step.now, monitor));
         } else {
             step.rechecks = step.rechecks.skip();
             step.putProbe(member.id(), probe.withRecheck(probe.recheck().after(step.now, monitor.fastInterval())));
@@ -235,10 +238,14 @@ public final class ProbeScheduler {
     }
 
     private static void start(
-            StepContext step, Member member, HealthMonitor monitor, IpAddress source, MemberProbe started) {
+            StepContext step, Member member, HealthMonitor monitor, ProbeRoute route, MemberProbe started) {
         step.putProbe(member.id(), started);
-        step.emit(new NodeEffect.Probe(
-                new ProbeTarget(member.id(), started.queue().lastNumber(), member.key(), monitor, source)));
+        step.emit(new NodeEffect.Probe(new ProbeTarget(
+                member.id(), started.queue().lastNumber(), member.key(), monitor, route.source(), route.vips())));
+    }
+
+    private static Optional<ProbeRoute> route(StepContext step, Member member) {
+        return source(step, member).flatMap(source -> ProbeRoute.to(step, member, source));
     }
 
     /** Returns the limit on overlapping fast probes: the number that fits into one timeout, plus one. */

@@ -12,6 +12,7 @@ import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowMap;
 import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.pipeline.ConnectionRateFlows;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.ReadBack;
 import io.quorumlb.ovs.pipeline.RetainedFlows;
@@ -328,7 +329,11 @@ public final class FlowReconciler {
         List<Flow> desired = now.map(pools -> Pipeline.flows(intent, pools))
                 .orElseGet(() -> retained.merge(Pipeline.flows(intent), snapshot.flows()));
         SortedMap<Integer, Group> groups = retained.mergeGroups(SlotFunctions.groups(intent), snapshot.groups());
-        FlowDelta delta = FlowDelta.between(held, desired).withGroups(of(part, snapshot.groups()), of(part, groups));
+        FlowDelta delta = FlowDelta.between(held, desired)
+                .withGroups(of(part, snapshot.groups()), of(part, groups))
+                .withMeters(
+                        snapshot.meters(),
+                        retained.mergeMeters(ConnectionRateFlows.meters(intent), snapshot.meters(), desired));
         if (delta.isEmpty() && part.isPresent()) {
             step.datapath = step.datapath.withInstalled(InstalledDigests.of(step, held, part.get()));
             SortedSet<Integer> left = new TreeSet<>(scope.get());
@@ -392,6 +397,8 @@ public final class FlowReconciler {
         List<String> changes = new ArrayList<>();
         delta.putGroups().forEach(group -> changes.add("restores " + group));
         delta.deleteGroups().forEach(group -> changes.add("removes group " + Integer.toUnsignedString(group)));
+        delta.putMeters().forEach(meter -> changes.add("restores " + meter));
+        delta.deleteMeters().forEach(meter -> changes.add("removes meter " + meter));
         delta.delete().forEach(key -> changes.add("removes " + key));
         delta.add().forEach(flow -> changes.add("restores " + flow));
         String first = String.join("; ", changes.subList(0, Math.min(SHOWN_MAX, changes.size())));

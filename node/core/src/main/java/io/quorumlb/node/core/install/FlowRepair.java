@@ -54,6 +54,10 @@ public final class FlowRepair {
             return false;
         }
         List<FlowDifference> found = FlowDifference.of(snapshot.own(), delta);
+        if (found.isEmpty() && delta.size() == 0) {
+            // Only an unused meter is deleted, such as one left by a change that was interrupted.
+            return true;
+        }
         step.datapath = step.datapath.repaired(found, step.now);
         if (before.contested().isEmpty()) {
             step.logEvent(

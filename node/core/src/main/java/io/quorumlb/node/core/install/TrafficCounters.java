@@ -42,7 +42,7 @@ public final class TrafficCounters {
         // No counter may be dropped before the node has caught up with the configuration.
         boolean known = step.log.caughtUp();
         step.counters = step.counters.read(
-                step.counters.counters().read(snapshot.own(), counted -> !known || exists(cluster, counted)), step.now);
+                step.counters.counters().read(snapshot, counted -> !known || exists(cluster, counted)), step.now);
     }
 
     private static boolean exists(ClusterState cluster, FlowCounterKey counted) {

@@ -16,7 +16,7 @@ public record ProbeResult(boolean success, String detail) {
     }
 
     /** Returns true if the probe succeeded only because the monitor counts silence as success. */
-    boolean weak() {
+    public boolean weak() {
         return detail.startsWith(Observation.WEAK);
     }
 }

@@ -3,7 +3,9 @@ package io.quorumlb.node.core.health.state;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.ProbeNetwork;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * One probe to send.
@@ -13,8 +15,43 @@ import java.time.Duration;
  * @param key the member's address and service port
  * @param monitor the check to run and its timeout
  * @param source the node's local address in the member's segment
+ * @param vips the VIPs to probe instead of the member's address, which must all pass; none for most pools
  */
-public record ProbeTarget(int memberId, long number, MemberKey key, HealthMonitor monitor, IpAddress source) {
+public record ProbeTarget(
+        int memberId, long number, MemberKey key, HealthMonitor monitor, IpAddress source, List<Vip> vips) {
+    public ProbeTarget {
+        vips = List.copyOf(vips);
+    }
+
+    /** Creates a probe of the member's own address. */
+    public ProbeTarget(int memberId, long number, MemberKey key, HealthMonitor monitor, IpAddress source) {
+        this(memberId, number, key, monitor, source, List.of());
+    }
+
+    /**
+     * A VIP on the member.
+     *
+     * @param address the VIP
+     * @param standIn the address on the {@link ProbeNetwork} that the switch translates to the VIP and the member's MAC address
+     */
+    public record Vip(IpAddress address, IpAddress standIn) {}
+
+    /** Returns the probe of one VIP. Its destination is the VIP, which names the server in HTTP requests. */
+    public ProbeTarget at(Vip vip) {
+        IpAddress host = ProbeNetwork.host(vip.address().family()).address();
+        return new ProbeTarget(memberId, number, new MemberKey(vip.address(), key.port()), monitor, host, List.of(vip));
+    }
+
+    /** Returns the address that the socket connects to: the destination, or its stand-in if it is a VIP. */
+    public MemberKey socketAddress() {
+        MemberKey destination = destination();
+        return vips.stream()
+                .filter(vip -> vip.address().equals(key.address()))
+                .map(vip -> new MemberKey(vip.standIn(), destination.port()))
+                .findFirst()
+                .orElse(destination);
+    }
+
     /** Returns the probe's timeout. */
     public Duration timeout() {
         return monitor.timeout();

@@ -26,7 +26,7 @@ public record RepairCounts(long deleted, long added, long altered) {
             switch (difference) {
                 case FlowDifference.Deleted _ -> nowDeleted++;
                 case FlowDifference.Added _ -> nowAdded++;
-                case FlowDifference.Altered _ -> nowAltered++;
+                case FlowDifference.Altered _, FlowDifference.MeterAltered _ -> nowAltered++;
             }
         }
         return new RepairCounts(nowDeleted, nowAdded, nowAltered);

@@ -1,0 +1,48 @@
+package io.quorumlb.net;
+
+/**
+ * The network between a node's host and its own switch, through which the node probes the members of {@code direct}
+ * pools. The host calls a stand-in address, and the switch sends the packet to a VIP at a member's MAC address.
+ *
+ * <p>The addresses cannot hide a real network. No network uses 0.0.0.0/8 (RFC 1122, 3.2.1.3), yet Linux accepts it on
+ * an interface since 5.3. The IPv6 prefix is a unique local one with a random global ID (RFC 4193).
+ */
+public final class ProbeNetwork {
+    /** The name of the switch's internal port. */
+    public static final String INTERFACE = "lb-probe";
+
+    /** The number of stand-in addresses per family. */
+    public static final int STAND_INS = (1 << 20) - 16;
+
+    private static final int IPV4_NETWORK = 80 << 16;
+    private static final int IPV4_LENGTH = 12;
+    private static final long IPV6_NETWORK = 0xfd9c_71b3_e8a4_0000L;
+    private static final int IPV6_LENGTH = 64;
+    private static final int HOST = 1;
+    private static final int REFLECTOR = 2;
+    private static final int FIRST_STAND_IN = 8;
+
+    private ProbeNetwork() {}
+
+    /** Returns the host's address with the network's prefix length. */
+    public static InterfacePrefix host(IpFamily family) {
+        return new InterfacePrefix(address(family, HOST), family == IpFamily.IPV4 ? IPV4_LENGTH : IPV6_LENGTH);
+    }
+
+    /** Returns the address at which the switch returns UDP datagrams to their sender. */
+    public static IpAddress reflector(IpFamily family) {
+        return address(family, REFLECTOR);
+    }
+
+    /** Returns a stand-in address. Any number is valid, and counts modulo {@link #STAND_INS}. */
+    public static IpAddress standIn(IpFamily family, int number) {
+        return address(family, FIRST_STAND_IN + Math.floorMod(number, STAND_INS));
+    }
+
+    private static IpAddress address(IpFamily family, int host) {
+        return switch (family) {
+            case IPV4 -> new Ipv4Address(IPV4_NETWORK | host);
+            case IPV6 -> new Ipv6Address(IPV6_NETWORK, host);
+        };
+    }
+}

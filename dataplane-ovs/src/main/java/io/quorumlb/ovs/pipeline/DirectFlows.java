@@ -1,0 +1,65 @@
+package io.quorumlb.ovs.pipeline;
+
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
+import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.util.List;
+
+/**
+ * The flows of {@code direct} pools. A request keeps its addresses and ports, so only its MAC addresses and TTL change.
+ * The member has the VIP and replies to the client itself.
+ */
+final class DirectFlows implements ForwardingFlows {
+    private static final int MEMBER = 100;
+
+    /** Above the flow that sends ICMP errors to the controller: a member's errors need no translation either. */
+    private static final int ROUTED_REPLY = TrafficPriority.ERROR + 100;
+
+    private final SwitchIntent intent;
+    private final FlowList flows;
+
+    DirectFlows(SwitchIntent intent, FlowList flows) {
+        this.intent = intent;
+        this.flows = flows;
+    }
+
+    /** Routes the replies of members whose default route is a gateway address, as it is if they serve {@code nat} too. */
+    @Override
+    public void addShared() {
+        List<Port> dedicated = intent.segments().values().stream()
+                .map(SegmentPort::port)
+                .filter(port -> !port.shared())
+                .toList();
+        for (ServedListener listener : intent.listeners()) {
+            if (intent.forwardingOf(listener) == Forwarding.DIRECT) {
+                Match fromVip = Headers.from(Headers.ip(listener.vip().family()), listener.vip());
+                dedicated.forEach(port -> flows.add(
+                        PipelineTable.UN_DNAT,
+                        ROUTED_REPLY,
+                        fromVip.with(Field.IN_PORT, port.number()),
+                        Cookie.of(Cookie.Kind.DIRECT_REPLY, 0, 0),
+                        Pipeline.goTo(PipelineTable.RETURN_EGRESS)));
+            }
+        }
+    }
+
+    /** Adds one flow per listener and member. It changes nothing, and counts the member's packets. */
+    @Override
+    public void addPool(ServedPool pool, List<ServedListener> listeners) {
+        for (ServedMember member : pool.members()) {
+            if (intent.segments().containsKey(member.segment())) {
+                listeners.forEach(listener -> flows.add(
+                        PipelineTable.MEMBER,
+                        MEMBER,
+                        Match.of().with(Field.REG2, member.id()).with(Field.REG3, listener.id()),
+                        Cookie.of(Cookie.Kind.MEMBER, pool.id(), member.id()),
+                        Pipeline.goTo(PipelineTable.TTL)));
+            }
+        }
+    }
+}

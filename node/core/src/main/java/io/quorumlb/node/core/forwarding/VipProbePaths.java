@@ -1,0 +1,84 @@
+package io.quorumlb.node.core.forwarding;
+
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.ProbeNetwork;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
+import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
+import io.quorumlb.ovs.pipeline.VipProbes;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Computes the paths of the health checks that go to a direct pool's VIPs at each member's MAC address. */
+public final class VipProbePaths {
+    private VipProbePaths() {}
+
+    /** Returns the VIPs at which a pool's members are probed; none if they are probed at their own address. */
+    public static SortedSet<IpAddress> vips(Model model, Pool pool) {
+        SortedSet<IpAddress> vips = new TreeSet<>();
+        if (pool.probesVips()) {
+            model.listenersReaching(pool.id()).forEach(listener -> vips.add(listener.vip()));
+        }
+        return vips;
+    }
+
+    /**
+     * Returns all desired paths; empty if there are none, or the switch has no probe port. They do not depend on a
+     * generation, because a pool gets its first one only after its members have been probed.
+     */
+    static Optional<VipProbes> desired(
+            StepContext step, SwitchSnapshot snapshot, SortedMap<String, SegmentPort> segments) {
+        Model model = step.log.cluster().model();
+        SortedSet<VipProbes.Path> paths = new TreeSet<>();
+        for (Pool pool : model.pools().values()) {
+            SortedSet<IpAddress> vips = vips(model, pool);
+            for (Member member : vips.isEmpty() ? List.<Member>of() : model.presentMembersOf(pool.id())) {
+                model.segments()
+                        .find(member.segmentId())
+                        .ifPresent(segment -> Optional.ofNullable(segments.get(segment.name()))
+                                .flatMap(attached -> source(step, segment, attached.port(), member))
+                                .ifPresent(source -> mac(step, segment, member)
+                                        .ifPresent(mac -> vips.forEach(vip ->
+                                                paths.add(new VipProbes.Path(segment.name(), mac, vip, source))))));
+            }
+        }
+        return Optional.ofNullable(snapshot.ports().get(ProbeNetwork.INTERFACE))
+                .filter(_ -> !paths.isEmpty())
+                .map(port -> new VipProbes(port, paths));
+    }
+
+    /**
+     * Returns the source address on the wire: the node's own gateway address. Without one, a dedicated link uses the
+     * host's address; on a shared link the replies to that address would bypass the switch.
+     */
+    public static Optional<IpAddress> source(StepContext step, Segment segment, Port port, Member member) {
+        return segment.network(member.key().address().family())
+                .flatMap(network -> Optional.ofNullable(network.gateways().get(step.settings.self()))
+                        .or(() -> port.addresses().stream()
+                                .filter(address ->
+                                        !port.shared() && network.prefix().contains(address))
+                                .findFirst()));
+    }
+
+    /** Returns a member's MAC address. A restarted controller uses the installed one until it has resolved it again. */
+    public static Optional<MacAddress> mac(StepContext step, Segment segment, Member member) {
+        return Optional.ofNullable(step.settings.segments().get(segment.name()))
+                .flatMap(attachment -> step.neighbours.mac(
+                        attachment.interfaceName(), member.key().address()))
+                .or(() -> Stream.ofNullable(step.datapath.serving().get(member.poolId()))
+                        .flatMap(pool -> pool.members().stream())
+                        .filter(served -> served.id() == member.id())
+                        .flatMap(served -> served.mac().stream())
+                        .findFirst());
+    }
+}

@@ -1,0 +1,125 @@
+package io.quorumlb.node.core.health;
+
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.ProbeNetwork;
+import io.quorumlb.node.core.forwarding.SwitchIntents;
+import io.quorumlb.node.core.forwarding.VipProbePaths;
+import io.quorumlb.node.core.health.state.ProbeResult;
+import io.quorumlb.node.core.health.state.ProbeTarget;
+import io.quorumlb.node.core.network.AddressRedirects;
+import io.quorumlb.node.core.network.NetworkPolling;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
+import io.quorumlb.ovs.pipeline.VipProbeFlows;
+import io.quorumlb.ovs.pipeline.VipProbes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The way that a member's next probe takes.
+ *
+ * @param source the node's local address in the member's segment
+ * @param vips the VIPs to probe through the switch; none to probe the member's own address
+ */
+record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
+    /**
+     * Returns the route to a member; empty while the switch cannot carry the probe, so that the member is not blamed.
+     *
+     * <p>A member whose MAC address is unknown has no path to its VIPs. It is probed at its own address, and only a
+     * failure counts: see {@link #counts}.
+     */
+    static Optional<ProbeRoute> to(StepContext step, Member member, IpAddress source) {
+        Model model = step.log.cluster().model();
+        SortedSet<IpAddress> vips = vips(model, member);
+        Optional<Segment> segment = model.segments().find(member.segmentId());
+        Optional<MacAddress> mac =
+                vips.isEmpty() ? Optional.empty() : segment.flatMap(found -> VipProbePaths.mac(step, found, member));
+        if (segment.isEmpty() || mac.isEmpty()) {
+            return Optional.of(new ProbeRoute(source, List.of()));
+        }
+        return step.datapath
+                .snapshot()
+                .flatMap(snapshot -> installed(step, snapshot, segment.get(), member, mac.get(), vips))
+                .map(found -> new ProbeRoute(source, found));
+    }
+
+    /** Returns false for a success that does not show that the member has its VIPs. */
+    static boolean counts(StepContext step, int memberId, ProbeResult result) {
+        Model model = step.log.cluster().model();
+        return !result.success()
+                || model.members()
+                        .find(memberId)
+                        .filter(member -> !vips(model, member).isEmpty())
+                        .flatMap(member -> model.segments()
+                                .find(member.segmentId())
+                                .filter(segment ->
+                                        VipProbePaths.mac(step, segment, member).isEmpty()))
+                        .isEmpty();
+    }
+
+    private static SortedSet<IpAddress> vips(Model model, Member member) {
+        return model.pools()
+                .find(member.poolId())
+                .map(pool -> VipProbePaths.vips(model, pool))
+                .orElseGet(TreeSet::new);
+    }
+
+    private static Optional<List<ProbeTarget.Vip>> installed(
+            StepContext step,
+            SwitchSnapshot snapshot,
+            Segment segment,
+            Member member,
+            MacAddress mac,
+            SortedSet<IpAddress> vips) {
+        if (!snapshot.ports().containsKey(ProbeNetwork.INTERFACE)) {
+            return blocked(
+                    step,
+                    "the switch has no port %s, which the health checks of direct pools need: run 'lbnode setup'"
+                            .formatted(ProbeNetwork.INTERFACE));
+        }
+        Optional<Attachment> attachment =
+                Optional.ofNullable(step.settings.segments().get(segment.name()));
+        Optional<Port> port = attachment.flatMap(link -> SwitchIntents.port(step, snapshot, link));
+        if (port.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<IpAddress> source = VipProbePaths.source(step, segment, port.get(), member);
+        if (source.isEmpty()) {
+            return blocked(
+                    step,
+                    "segment %s has no %s gateway address for this node, which the health checks of direct pools need on a shared link: add one with 'lbctl segment set'"
+                            .formatted(
+                                    segment.name(),
+                                    member.key().address().family() == IpFamily.IPV4 ? "IPv4" : "IPv6"));
+        }
+        if (!AddressRedirects.reachesSwitch(step.network.view(), attachment.orElseThrow(), source.get())) {
+            // The replies would go to the host's network stack, which does not have the address.
+            return Optional.empty();
+        }
+        List<ProbeTarget.Vip> found = new ArrayList<>();
+        for (IpAddress vip : vips) {
+            VipProbeFlows.installedStandIn(
+                            snapshot, port.get(), new VipProbes.Path(segment.name(), mac, vip, source.get()))
+                    .ifPresent(standIn -> found.add(new ProbeTarget.Vip(vip, standIn)));
+        }
+        return found.size() == vips.size() ? Optional.of(found) : Optional.empty();
+    }
+
+    private static Optional<List<ProbeTarget.Vip>> blocked(StepContext step, String reason) {
+        // A switch that has just restarted may not have created its ports yet.
+        if (!step.datapath.outage().isRecent(step.now)) {
+            NetworkPolling.onSendFailure(step, reason);
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,166 @@
+package io.quorumlb.node.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.field.PoolFields;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.monitor.ProbeAddress;
+import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.ProbeNetwork;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.health.state.MemberProbe;
+import io.quorumlb.node.core.health.state.ProbeTarget;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.ovs.flow.SwitchPort;
+import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.PipelineTable;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests how a node probes the members of a direct pool. */
+@Tag("slow")
+class DirectProbesTest {
+    private static final Duration SOON = Duration.ofSeconds(8);
+    private static final IpAddress SECOND_VIP = IpAddress.parse("10.99.0.11");
+
+    private final SimCluster cluster = SimCluster.started();
+    private final NodeDriver n1 = cluster.node(ClusterFixture.N1);
+
+    /** Converts pool web to a direct pool without a listener. */
+    @BeforeEach
+    void configure() {
+        ClusterFixture.configure(cluster.log);
+        cluster.log.operator(new Command.SetFeatureLevel(2));
+        cluster.log.operator(new Command.DeleteListener("web-http"));
+        cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.DIRECT)));
+        cluster.nodes()
+                .forEach(node -> node.ovs.ports.put(
+                        ProbeNetwork.INTERFACE, new SwitchPort(99, ProbeNetwork.INTERFACE, new MacAddress(99))));
+    }
+
+    private void listen(String name, IpAddress vip) {
+        cluster.log.operator(
+                new Command.CreateListener("web", TestObjects.listener(0, name, vip, Protocol.TCP, 8080, 0)));
+    }
+
+    private void converge() {
+        cluster.log.elect(ClusterFixture.N1);
+        cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N1), SOON);
+    }
+
+    private List<ProbeTarget> probes() {
+        return n1.wanted(NodeEffect.Probe.class).stream()
+                .map(NodeEffect.Probe::target)
+                .toList();
+    }
+
+    /** Returns the VIPs of each distinct kind of probe that n1 has sent. */
+    private Set<List<IpAddress>> probedVips() {
+        return probes().stream()
+                .map(probe ->
+                        probe.vips().stream().map(ProbeTarget.Vip::address).toList())
+                .collect(Collectors.toSet());
+    }
+
+    private Set<List<IpAddress>> nextProbedVips() {
+        cluster.run(Duration.ofMillis(200));
+        cluster.forget();
+        cluster.run(Duration.ofSeconds(2));
+        return probedVips();
+    }
+
+    @Test
+    void probesFollowTheListenersAndTheMonitor() {
+        converge();
+        assertEquals(Set.of(List.of()), probedVips());
+        listen("first", ClusterFixture.VIP);
+        assertEquals(Set.of(List.of(ClusterFixture.VIP)), nextProbedVips());
+        ProbeTarget.Vip first = probes().getFirst().vips().getFirst();
+
+        listen("second", SECOND_VIP);
+        assertEquals(Set.of(List.of(ClusterFixture.VIP, SECOND_VIP)), nextProbedVips());
+        assertEquals(
+                8,
+                probes().stream()
+                        .flatMap(probe -> probe.vips().stream())
+                        .map(ProbeTarget.Vip::standIn)
+                        .distinct()
+                        .count());
+        assertTrue(probes().stream().anyMatch(probe -> probe.vips().contains(first)), "a stand-in address is stable");
+
+        cluster.log.operator(new Command.UpdatePool(
+                "web", PoolFields.MONITOR.to(ClusterFixture.MONITOR.withAddress(ProbeAddress.MEMBER))));
+        assertEquals(Set.of(List.of()), nextProbedVips());
+        assertTrue(n1.ovs.flows.values().stream().noneMatch(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.PROBE)));
+    }
+
+    @Test
+    void aRestartedControllerWritesNoFlowEvenBeforeItKnowsTheNeighbours() {
+        listen("first", ClusterFixture.VIP);
+        converge();
+        assertEquals(Set.of(List.of(ClusterFixture.VIP)), probedVips(), "also before the first generation");
+        cluster.run(Duration.ofSeconds(3));
+
+        cluster.restartControllers(ClusterFixture.N2);
+        NodeDriver restarted = cluster.node(ClusterFixture.N2);
+        restarted.neighbours("p2", SortedMap::clear);
+        cluster.run(Duration.ofSeconds(3));
+        assertEquals(List.of(), restarted.wanted(NodeEffect.ChangeSwitch.class));
+        assertFalse(restarted.probesOf(ClusterFixture.BE1).isEmpty());
+    }
+
+    @Test
+    void nothingIsProbedWhileAFlowOfThePathIsMissing() {
+        listen("first", ClusterFixture.VIP);
+        converge();
+        n1.ovs.refuses = true;
+        n1.ovs.flows.keySet().removeIf(key -> key.table() == PipelineTable.PROBE_REPLY.id());
+        n1.deliver(new NodeEvent.FlowsModified());
+        cluster.run(Duration.ofSeconds(1));
+        assertEquals(Set.of(), nextProbedVips());
+        n1.ovs.refuses = false;
+        cluster.until(() -> !probes().isEmpty(), SOON);
+    }
+
+    @Test
+    void aNodeWithoutTheProbePortReportsThatAndDoesNotVote() {
+        listen("first", ClusterFixture.VIP);
+        n1.ovs.ports.remove(ProbeNetwork.INTERFACE);
+        converge();
+        assertEquals(List.of(), probes());
+        cluster.until(() -> !n1.said("the switch has no port lb-probe").isEmpty(), Duration.ofMinutes(1));
+    }
+
+    @Test
+    void anUnresolvedMemberCanOnlyBeDown() {
+        listen("first", ClusterFixture.VIP);
+        cluster.nodes()
+                .forEach(node -> node.neighbours(
+                        "p2",
+                        macs -> macs.remove(
+                                ClusterFixture.key(ClusterFixture.BE1).address())));
+        cluster.log.elect(ClusterFixture.N1);
+        cluster.run(Duration.ofSeconds(4));
+        assertEquals(
+                Optional.empty(), n1.state().probes().find(ClusterFixture.BE1).flatMap(MemberProbe::health));
+        cluster.answers(ClusterFixture.BE1, false);
+        cluster.run(Duration.ofSeconds(4));
+        assertEquals(
+                Optional.of(Health.DOWN),
+                n1.state().probes().find(ClusterFixture.BE1).flatMap(MemberProbe::health));
+    }
+}
