@@ -9,6 +9,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.network.AttachmentCheck;
+import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.state.NodeSettings;
@@ -98,6 +99,39 @@ class AttachmentCheckTest {
                 "no IPV6 next hop is configured on the uplink",
                 trouble(four, IpFamily.IPV6, "10.10.0.11", "10.20.0.11"));
         assertEquals("", trouble(four, IpFamily.IPV4, "10.10.0.11", "10.20.0.11"));
+    }
+
+    @Test
+    void routerOfTheUplinksSegmentIsTheDefaultNextHop() {
+        NodeSettings site = settings(BOTH);
+        var shared = new Attachment("qlbs-p2", "p2", true);
+        IpAddress configured = IpAddress.parse("10.20.0.254");
+        var flat = new NodeSettings(
+                site.clusterId(),
+                site.self(),
+                site.voters(),
+                site.incarnation(),
+                shared,
+                new TreeMap<>(Map.of(IpFamily.IPV4, configured)),
+                new TreeMap<>(Map.of("p2", shared)));
+        IpAddress router6 = IpAddress.parse("fd00:20::1");
+        var segment = new Segment(
+                1,
+                "p2",
+                List.of(
+                        new Segment.Network(IpPrefix.parse("10.20.0.0/24"), new TreeMap<>())
+                                .withRouter(Optional.of(IpAddress.parse("10.20.0.1"))),
+                        new Segment.Network(IpPrefix.parse("fd00:20::/64"), new TreeMap<>())
+                                .withRouter(Optional.of(router6))));
+        var routed = new Model(new TreeMap<>(Map.of(1, segment)), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+
+        assertEquals(Map.of(IpFamily.IPV4, configured, IpFamily.IPV6, router6), AttachmentCheck.nextHops(flat, routed));
+        assertEquals(Optional.empty(), AttachmentCheck.familyProblem(flat, routed, Optional.empty(), IpFamily.IPV6));
+        assertEquals(
+                Optional.of("no IPV6 next hop is configured on the uplink"),
+                AttachmentCheck.familyProblem(flat, MODEL, Optional.empty(), IpFamily.IPV6));
+        SortedMap<IpFamily, IpAddress> ipv4Only = new TreeMap<>(BOTH.headMap(IpFamily.IPV6));
+        assertEquals(ipv4Only, AttachmentCheck.nextHops(settings(ipv4Only), routed), "another segment's router");
     }
 
     @Test

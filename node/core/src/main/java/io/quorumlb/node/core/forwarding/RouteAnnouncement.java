@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.forwarding.state.RouteExports;
@@ -341,15 +342,27 @@ public final class RouteAnnouncement {
 
     /** Returns one message for each address family that a listener needs and this node cannot forward. */
     public static List<String> problems(NodeState state) {
+        SortedSet<IpAddress> natVips = new TreeSet<>();
+        state.datapath().verified().stream()
+                .flatMap(verified -> verified.listeners().stream())
+                .filter(listener -> listener.forwarding() == Forwarding.NAT)
+                .forEach(listener -> natVips.add(listener.vip()));
         return state.datapath().verified().stream()
                 .flatMap(verified -> verifiedVips(verified).stream()
                         .filter(vip -> !state.cluster().model().disabledVips().contains(vip))
-                        .filter(vip -> state.settings().bgp()
-                                && !state.cluster().model().ownedVips().containsKey(vip))
+                        .filter(vip -> needsNextHop(state, natVips, vip))
                         .map(IpAddress::family)
                         .distinct()
                         .flatMap(family -> withdrawReason(state, verified, family).stream()))
                 .toList();
+    }
+
+    /** An owned VIP needs the next hop only for the replies of a {@code nat} pool. */
+    private static boolean needsNextHop(NodeState state, SortedSet<IpAddress> natVips, IpAddress vip) {
+        Model model = state.cluster().model();
+        return model.ownedVips().containsKey(vip)
+                ? natVips.contains(vip)
+                : state.settings().bgp();
     }
 
     private static Optional<String> withdrawReason(NodeState state, SwitchIntent verified, IpFamily family) {
@@ -361,7 +374,10 @@ public final class RouteAnnouncement {
                 .or(() -> verified.nextHop(family).isPresent()
                         ? Optional.empty()
                         : Optional.of("the MAC address of next hop %s is unresolved"
-                                .formatted(state.settings().nextHops().get(family))));
+                                .formatted(AttachmentCheck.nextHops(
+                                                state.settings(),
+                                                state.cluster().model())
+                                        .get(family))));
     }
 
     private static boolean inMaintenance(StepContext step) {

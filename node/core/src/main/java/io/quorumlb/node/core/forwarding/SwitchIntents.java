@@ -16,6 +16,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.install.state.BuiltTable;
+import io.quorumlb.node.core.network.AttachmentCheck;
 import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
@@ -240,17 +241,16 @@ public final class SwitchIntents {
         }
         // The switch has learned these flows by itself. As part of the intent they are not repaired.
         segments.replaceAll((_, segment) -> segment.withYielded(YieldFlows.yielded(segment.vips(), snapshot)));
+        SortedMap<IpFamily, IpAddress> routers =
+                AttachmentCheck.nextHops(step.settings, step.log.cluster().model());
         SortedMap<IpFamily, MacAddress> nextHops = new TreeMap<>();
-        step.settings
-                .nextHops()
-                .forEach((family, router) -> step.neighbours
-                        .mac(step.settings.uplink().interfaceName(), router)
-                        .or(() -> step.datapath.compared().flatMap(intent -> intent.nextHop(family)))
-                        .or(() -> step.datapath.verified().flatMap(intent -> intent.nextHop(family)))
-                        .or(() -> Optional.ofNullable(
-                                ReadBack.nextHopMacs(snapshot.ownFlows().values())
-                                        .get(family)))
-                        .ifPresent(mac -> nextHops.put(family, mac)));
+        routers.forEach((family, router) -> step.neighbours
+                .mac(step.settings.uplink().interfaceName(), router)
+                .or(() -> step.datapath.compared().flatMap(intent -> intent.nextHop(family)))
+                .or(() -> step.datapath.verified().flatMap(intent -> intent.nextHop(family)))
+                .or(() -> Optional.ofNullable(
+                        ReadBack.nextHopMacs(snapshot.ownFlows().values()).get(family)))
+                .ifPresent(mac -> nextHops.put(family, mac)));
         // Includes listeners whose pool cannot be served yet: it may still forward with the flows found in the switch.
         List<ServedListener> listeners = step.log.cluster().model().listeners().values().stream()
                 .map(listener -> served(step.log.cluster().model(), listener))
@@ -262,7 +262,7 @@ public final class SwitchIntents {
                 listeners,
                 DeletedMembers.withoutConflicts(
                         step.log.cluster().model(), step.datapath.serving().values()),
-                new TreeSet<>(step.settings.nextHops().values()),
+                new TreeSet<>(routers.values()),
                 step.log.cluster().slotFunction(),
                 step.settings.datapath(),
                 step.settings.conntrackZones(),

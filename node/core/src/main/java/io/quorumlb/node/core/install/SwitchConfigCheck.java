@@ -99,7 +99,7 @@ public final class SwitchConfigCheck {
                                     + " flows once, so take the node out of traffic and run: ovs-vsctl del-controller %s")
                             .formatted(bridge.name(), String.join(" ", bridge.controllers()), bridge.name())));
         }
-        Stream.concat(Stream.of(settings.uplink()), settings.segments().values().stream())
+        settings.attachments().stream()
                 .flatMap(attachment -> Stream.of(attachment.port(), attachment.interfaceName()))
                 .flatMap(name -> port(name, database).stream())
                 .forEach(problems::add);

@@ -3,6 +3,7 @@ package io.quorumlb.node.core.network;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
@@ -36,15 +37,27 @@ public final class AttachmentCheck {
         return missing;
     }
 
+    /** Returns the uplink's next hops. Where the uplink is a segment too, that segment's router is the default. */
+    public static SortedMap<IpFamily, IpAddress> nextHops(NodeSettings settings, Model model) {
+        SortedMap<IpFamily, IpAddress> nextHops = new TreeMap<>(settings.nextHops());
+        settings.segments().forEach((name, attachment) -> {
+            if (attachment.equals(settings.uplink())) {
+                model.segment(name).stream()
+                        .flatMap(segment -> segment.networks().stream())
+                        .flatMap(network -> network.router().stream())
+                        .forEach(router -> nextHops.putIfAbsent(router.family(), router));
+            }
+        });
+        return nextHops;
+    }
+
     /**
      * Returns the reason why this node cannot forward an address family: a missing next hop or local address. A source
      * that was not read yet is not checked.
      */
     public static Optional<String> familyProblem(
             NodeSettings settings, Model model, Optional<NetworkView> view, IpFamily family) {
-        // Where the uplink is a segment too, clients may be on the link, and replies return the way that requests came.
-        boolean needsNextHop = !settings.segments().containsValue(settings.uplink());
-        if (needsNextHop && !settings.nextHops().containsKey(family)) {
+        if (!nextHops(settings, model).containsKey(family)) {
             return Optional.of("no %s next hop is configured on the uplink".formatted(family));
         }
         SortedMap<String, InterfaceAddress> interfaces =
