@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.consensus.ownership.VipOwner;
@@ -251,6 +252,18 @@ class VipFailoverTest {
         VipPlan plan = VipPlan.of(sim.node(N2).state(), sim.now());
         plan.rebalance();
         return plan.moves();
+    }
+
+    @Test
+    void nodeWithoutAGatewayAddressGivesItsVipUpAndTakesNone() {
+        Segment p3 = sim.log.state().model().segment("p3").orElseThrow();
+        Segment.Network network = p3.networks().getFirst();
+        sim.log.operator(new Command.SetSegmentGateways(
+                new Segment(0, "p3", network.prefix(), network.gateways().headMap(N3))));
+
+        cluster.awaitMovedFrom(OF_N3, N3, SECOND);
+
+        assertEquals(Map.of(), rebalance());
     }
 
     @Test

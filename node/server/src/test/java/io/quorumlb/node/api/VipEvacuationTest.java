@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.consensus.ownership.Ownership;
@@ -43,6 +45,9 @@ class VipEvacuationTest {
                 new ClusterNode(StandaloneNode.N1, IpAddress.parse("192.0.2.11"), VotingRole.VOTER, "disk"),
                 new ClusterNode(N4, IpAddress.parse("192.0.2.14"), VotingRole.NON_VOTER, "other disk"))));
         assertTrue(site.node.watch.await(state -> state.settings().nodes().contains(N4), PATIENCE));
+        var gateways = Map.of(StandaloneNode.N1, IpAddress.parse("10.20.0.251"), N4, IpAddress.parse("10.20.0.254"));
+        var _ = site.node.commit(new Command.SetSegmentGateways(
+                new Segment(0, "p2", IpPrefix.parse("10.20.0.0/24"), new TreeMap<>(gateways))));
         var _ = site.api()
                 .createLoadBalancer(CreateLoadBalancerRequest.newBuilder()
                         .setLoadBalancer(io.quorumlb.proto.v1.LoadBalancer.newBuilder()

@@ -106,6 +106,9 @@ class WriteRetryTest {
         write(
                 "Apply",
                 "site { listeners { name: 'shop' load_balancer: 'shop' protocol: PROTOCOL_TCP port: 81 pool: 'spare' } }");
+        write(
+                "Apply",
+                "site { segments { name: 'p2' prefix: '10.20.0.0/24' gateways { node: 'n1' address: '10.20.0.251' } } }");
         write("CreateLoadBalancer", "load_balancer { name: 'owned' vip: '10.20.0.50' }");
         assertTrue(site.node.watch.await(state -> !state.cluster().vipOwners().isEmpty(), Duration.ofSeconds(60)));
         write("MoveVip", "address: '10.20.0.50' node: 'n1'");

@@ -124,7 +124,8 @@ public final class VipHealthEvaluator {
                 state.cluster().model().segmentOf(vip).map(Segment::name).orElse("");
         return state.log().isLeaderless()
                 ? "it has no owner" + withoutQuorum()
-                : "it has no owner yet: the leader needs a node in service with a link to segment " + segment;
+                : "it has no owner yet: the leader needs a node in service with a link and a gateway address in segment "
+                        + segment;
     }
 
     private String withoutQuorum() {

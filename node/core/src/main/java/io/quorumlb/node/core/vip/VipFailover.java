@@ -134,7 +134,7 @@ public final class VipFailover {
         SortedSet<NodeId> lost = new TreeSet<>();
         for (IpAddress vip : cluster.model().ownedVips().keySet()) {
             Optional<VipOwner> owner = cluster.ownership().owner(vip);
-            Optional<String> reason = owner.isPresent() ? reasonToMove(vip, owner.get()) : Optional.of("new VIP");
+            Optional<String> reason = owner.isPresent() ? reasonToMove(plan, vip, owner.get()) : Optional.of("new VIP");
             if (reason.isPresent() && plan.moveAway(vip)) {
                 reasons.add(reason.get());
                 owner.map(VipOwner::node).filter(node -> candidate(node).gone()).ifPresent(lost::add);
@@ -169,11 +169,14 @@ public final class VipFailover {
     }
 
     /** Returns the reason why a VIP needs another owner; empty if it stays. */
-    private Optional<String> reasonToMove(IpAddress vip, VipOwner owner) {
+    private Optional<String> reasonToMove(VipPlan plan, IpAddress vip, VipOwner owner) {
         NodeId node = owner.node();
         VipCandidate candidate = candidate(node);
         if (candidate.failure().isPresent()) {
             return candidate.failure().map(failure -> node + " " + failure);
+        }
+        if (!plan.hasGateway(node, vip)) {
+            return Optional.of(node + " has no gateway address in the segment");
         }
         if (candidate.serves(vip, owner) || VipWithdrawal.reason(cluster, vip).isPresent()) {
             return Optional.empty();

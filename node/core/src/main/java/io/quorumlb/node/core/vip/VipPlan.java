@@ -74,6 +74,9 @@ public final class VipPlan {
         if (link == null || !link.equals(cluster.ownership().linksOf(node).get(segment))) {
             return Optional.of("has no link to segment " + segment);
         }
+        if (!hasGateway(node, vip)) {
+            return Optional.of("has no gateway address for it in segment " + segment);
+        }
         Optional<VipOwner> owner = cluster.ownership().owner(vip);
         if (owner.isEmpty() || VipWithdrawal.reason(cluster, vip).isPresent()) {
             // No node forwards the VIP yet. If this one fails to, the VIP moves on.
@@ -85,6 +88,14 @@ public final class VipPlan {
         return report.announces(vip)
                 ? Optional.empty()
                 : Optional.of("does not forward it: " + report.whyNotAnnounced(vip));
+    }
+
+    /** An owner needs a gateway address: source NAT uses it, and the other nodes probe its switch there. */
+    boolean hasGateway(NodeId node, IpAddress vip) {
+        return segment(vip)
+                .network(vip.family())
+                .filter(network -> network.gateways().containsKey(node))
+                .isPresent();
     }
 
     /**
