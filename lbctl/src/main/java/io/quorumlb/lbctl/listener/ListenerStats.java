@@ -8,6 +8,7 @@ import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.GetCountersRequest;
 import io.quorumlb.proto.v1.GetCountersResponse;
 import io.quorumlb.proto.v1.ListenerCounters;
@@ -85,6 +86,12 @@ public final class ListenerStats implements SessionCommand {
                             entry.getReturned()));
             page.blankLine().table(vips);
         }
+        CounterTable.noteDirectReturn(
+                page,
+                response.getSum().getListenersList().stream()
+                        .filter(entry -> entry.getForwarding() == Forwarding.FORWARDING_DIRECT)
+                        .map(ListenerCounters::getListener)
+                        .toList());
         counters.showWarnings(page);
     }
 }

@@ -7,6 +7,7 @@ import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.GetCountersRequest;
 import io.quorumlb.proto.v1.GetCountersResponse;
 import io.quorumlb.proto.v1.MemberCounters;
@@ -69,6 +70,13 @@ public final class MemberStats implements SessionCommand {
                 .forEach(entry ->
                         page.line("%s/%s receives no new connections; %d established connections are still active"
                                 .formatted(entry.getPool(), entry.getMember(), entry.getConnections())));
+        CounterTable.noteDirectReturn(
+                page,
+                response.getSum().getMembersList().stream()
+                        .filter(entry -> entry.getForwarding() == Forwarding.FORWARDING_DIRECT)
+                        .map(MemberCounters::getListener)
+                        .distinct()
+                        .toList());
         counters.showWarnings(page);
     }
 

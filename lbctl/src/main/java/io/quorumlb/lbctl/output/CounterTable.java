@@ -65,6 +65,14 @@ public final class CounterTable {
         table.row(cells.toArray(Cell[]::new));
     }
 
+    /** Explains the zero reply counters of the listeners in direct pools. */
+    public static void noteDirectReturn(Page page, List<String> listeners) {
+        if (!listeners.isEmpty()) {
+            page.line("direct server return: the replies of %s bypass the nodes, so OUT does not count them"
+                    .formatted(NameList.of(listeners)));
+        }
+    }
+
     /** Warns about nodes with missing or stale counters, because the total is then incomplete. */
     public void showWarnings(Page page) {
         response.getNodesList().stream()

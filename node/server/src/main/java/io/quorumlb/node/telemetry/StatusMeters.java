@@ -75,6 +75,11 @@ final class StatusMeters {
                         "1 if the pool has a serving member, 0 if it no longer has one",
                         tags,
                         flag(up)));
+        meters.gauge(
+                "quorumlb.pool.forwarding",
+                "Always 1; the label gives the pool's forwarding mode",
+                tags.and("mode", pool.pool().forwarding().label()),
+                1);
         meters.gauge("quorumlb.pool.members.serving", "Members that receive the pool's traffic", tags, pool.serving());
         meters.gauge(
                 "quorumlb.pool.members.wanted", "Members that should receive the pool's traffic", tags, pool.desired());

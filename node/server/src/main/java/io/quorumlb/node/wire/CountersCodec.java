@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.consensus.wire.WireEnum;
+import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.node.core.install.TrafficCounters;
@@ -89,6 +90,7 @@ public final class CountersCodec {
                 .setVip(listener.vip().toString())
                 .setProtocol(ModelCodec.toWire(listener, model).getProtocol())
                 .setPorts(ports(listener.traffic()))
+                .setForwarding(WireEnums.FORWARDING.toWire(model.forwardingOf(listener.poolId())))
                 .setReceived(toWire(entry.received()))
                 .setReturned(toWire(entry.returned()))
                 .build();
@@ -110,6 +112,8 @@ public final class CountersCodec {
                 .setMemberId(entry.member().id())
                 .setMember(entry.member().name())
                 .setAddress(entry.member().key().toString())
+                .setForwarding(WireEnums.FORWARDING.toWire(
+                        model.forwardingOf(entry.member().poolId())))
                 .setForwarded(toWire(entry.forwarded()))
                 .setReturned(toWire(entry.returned()))
                 .build();

@@ -1,9 +1,12 @@
 package io.quorumlb.node.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.Suspicion;
@@ -22,11 +25,16 @@ import io.quorumlb.node.json.HostNames;
 import io.quorumlb.node.json.JsonGateway;
 import io.quorumlb.node.webui.WebUi;
 import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.Forwarding;
+import io.quorumlb.proto.v1.Gateway;
 import io.quorumlb.proto.v1.HeldAs;
 import io.quorumlb.proto.v1.HoldMemberRequest;
+import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.ObjectKind;
+import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.SetLabelsRequest;
+import io.quorumlb.proto.v1.Site;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -171,6 +179,36 @@ class WebUiBrowserTest {
         node.membersAnswer = true;
         browser.await("#headline", "1 of 1 service serving");
         assertTrue(browser.run("return page.evaluate(() => window.same);").asBoolean(), "the page was reloaded");
+    }
+
+    @Test
+    void showsForwardingModesAndVipOwners() throws IOException {
+        browser.await("#services", "www.*nat");
+        assertFalse(
+                browser.run("return page.locator('#vips-section').isVisible();").asBoolean());
+
+        var _ = node.commit(new Command.SetFeatureLevel(Ownership.SINCE));
+        var _ = node.api()
+                .apply(ApplyRequest.newBuilder()
+                        .setSite(Site.newBuilder()
+                                .addSegments(SampleRequests.SEGMENT.getSegment().toBuilder()
+                                        .addGateways(Gateway.newBuilder()
+                                                .setNode("n1")
+                                                .setAddress("10.20.0.251")))
+                                .addPools(Pool.newBuilder()
+                                        .setName("shop")
+                                        .setForwarding(Forwarding.FORWARDING_SOURCE_NAT))
+                                .addListeners(Listener.newBuilder()
+                                        .setName("cart")
+                                        .setPool("shop")
+                                        .setVip("10.20.0.50")
+                                        .setPort(80)
+                                        .setMaxNewConnectionsPerSecond(500)))
+                        .build());
+
+        browser.await("#services", "cart.*source-nat, limit 500/s.*on n1");
+        browser.await("#vips", "10.20.0.50 cart.*p2\\s+n1");
+        browser.await("#changes", "n1 owns VIP 10.20.0.50");
     }
 
     @Test

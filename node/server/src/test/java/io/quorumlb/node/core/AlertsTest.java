@@ -65,6 +65,7 @@ class AlertsTest {
         FAULTS.put("quorumlb-node", withoutN3);
         FAULTS.put("quorumlb-silence", new TreeMap<>());
         FAULTS.put("quorumlb-unseen", FaultyClusters.without(ClusterFixture.N2, none));
+        FAULTS.put("quorumlb-vip", faults.vipConflict());
         FAULTS.put("quorumlb-whole", none);
         SortedMap<String, SortedMap<NodeId, Supplier<String>>> before = new TreeMap<>();
         FAULTS.keySet().forEach(job -> before.put(job, none));
@@ -107,6 +108,7 @@ class AlertsTest {
             quorumlb-node QuorumlbNodeOutOfService: Node n3 is not forwarding: unreachable from the other nodes. Its traffic goes to the remaining nodes.
             quorumlb-silence QuorumlbNoQuorum: Cluster quorumlb-silence has no leader: writes fail, and a failed member would keep receiving traffic. Unreachable: n1 n2 n3.
             quorumlb-unseen QuorumlbNotWatched: Prometheus cannot scrape n2, although the other nodes reach it. Disk, clock and certificates are not monitored.
+            quorumlb-vip QuorumlbVipConflict: Another host also answers for VIP 10.30.0.53, so some clients bypass the load balancer. Run lbctl doctor.
             """, String.join("\n", planted) + "\n");
     }
 

@@ -9,6 +9,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.MetricsPages.Disk;
 import io.quorumlb.node.core.forwarding.state.RouteExports;
 import io.quorumlb.node.core.report.state.BgpSession;
@@ -106,6 +107,15 @@ final class FaultyClusters {
     SortedMap<NodeId, Supplier<String>> deadNode(NodeId node) {
         SimCluster cluster = cluster();
         cluster.node(node).frozen = true;
+        return seen(cluster);
+    }
+
+    /** A host outside the cluster answers for the VIP that n3 owns. */
+    SortedMap<NodeId, Supplier<String>> vipConflict() {
+        SimCluster cluster = new OwnedVipCluster().sim;
+        cluster.node(ClusterFixture.N3)
+                .stations
+                .put(OwnedVipCluster.OF_N3, List.of(MacAddress.parse("02:00:00:00:77:01")));
         return seen(cluster);
     }
 
