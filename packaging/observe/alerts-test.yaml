@@ -88,6 +88,23 @@ tests:
               summary: An internal error keeps a pool, a listener or a task from being updated. Run lbctl doctor.
               runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbdefectcontained
 
+  - name: only drops for lack of source ports raise the source NAT alert
+    external_url: http://prometheus.example.com:9090
+    interval: 15s
+    input_series:
+      - {series: 'quorumlb_dropped_packets_total{job="quorumlb",instance="a",cause="no_source_port",member="be1"}', values: "0+0x3 5+0x60"}
+      - {series: 'quorumlb_dropped_packets_total{job="quorumlb",instance="b",cause="not_ours"}', values: "0+5x64"}
+    alert_rule_test:
+      - {eval_time: 45s, alertname: QuorumlbSourcePortsExhausted}
+      - eval_time: 3m
+        alertname: QuorumlbSourcePortsExhausted
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlb, instance: a}
+            exp_annotations:
+              summary: Source NAT on a drops new connections for lack of ports. Run lbctl doctor.
+              runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbsourceportsexhausted
+      - {eval_time: 13m, alertname: QuorumlbSourcePortsExhausted}
+
   - name: a probe that keeps throwing raises both of its alerts
     external_url: http://prometheus.example.com:9090
     interval: 15s

@@ -77,6 +77,14 @@ groups:
           summary: An internal error keeps a pool, a listener or a task from being updated. Run lbctl doctor.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbdefectcontained'
 
+      - alert: QuorumlbSourcePortsExhausted
+        expr: sum by (job, instance) (increase(quorumlb_dropped_packets_total{cause=~"no_source_port|conntrack_full"}[10m])) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Source NAT on {{ $labels.instance }} drops new connections for lack of ports. Run lbctl doctor.
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbsourceportsexhausted'
+
       - alert: QuorumlbEffectFails
         expr: sum by (job, instance) (increase(quorumlb_events_total{code="effect-failed"}[10m])) > 0
         for: 1m

@@ -6,6 +6,7 @@ import io.quorumlb.ovs.pipeline.HandoverOfUdpTest;
 import io.quorumlb.ovs.pipeline.HandoverPacketsTest;
 import io.quorumlb.ovs.pipeline.OwnedVipPacketsTest;
 import io.quorumlb.ovs.pipeline.RealPacketsTest;
+import io.quorumlb.ovs.pipeline.SourceNatPacketsTest;
 import io.quorumlb.ovs.pipeline.SwitchLifecycleTest;
 import io.quorumlb.testing.OvsTools;
 import io.quorumlb.testing.Repository;
@@ -37,6 +38,7 @@ class KernelDatapathTest {
             HandoverPacketsTest.class,
             HandoverOfUdpTest.class,
             SwitchLifecycleTest.class,
+            SourceNatPacketsTest.class,
             OwnedVipPacketsTest.class);
 
     @TempDir

@@ -62,7 +62,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Sends real packets through source NAT on a flat network with three nodes. */
 @Tag("slow")
 @Timeout(300)
-class SourceNatPacketsTest {
+public class SourceNatPacketsTest {
     private static final int POOL = 7;
     private static final int PORT = 8080;
     private static final String RESET = "ConnectionResetError";
@@ -514,9 +514,7 @@ class SourceNatPacketsTest {
         IpAddress vip = address(family);
         SwitchIntent intent = FlatFixture.intent(1, listeners(family), List.of(pool(family, 2)));
         net.node(1).install(intent);
-        List<Flow> onePort = Pipeline.flows(intent).stream()
-                .map(SourceNatPacketsTest::withOnePort)
-                .toList();
+        List<Flow> onePort = TestIntents.withSourcePort(Pipeline.flows(intent), 1000);
         OvsDatapath datapath = net.node(1).datapath();
         datapath.install(FlowDelta.between(datapath.readBack().ownFlows(), onePort));
         Predicate<FlowCounterKey> exhausted = new FlowCounterKey.Dropped(
@@ -547,25 +545,6 @@ class SourceNatPacketsTest {
 
         net.node(1).install(intent);
         assertEquals(gateway(family, 1), net.client().connect(vip, 80, tcpPort).client());
-    }
-
-    /** Narrows the source port range, which is too large to fill here, to a port outside it. */
-    private static Flow withOnePort(Flow flow) {
-        UnaryOperator<Action> narrow = action -> action instanceof Action.Conntrack track
-                ? track.nat()
-                        .filter(nat -> nat.side() == Nat.Side.SOURCE)
-                        .map(nat -> track.with(Nat.source(nat.address().orElseThrow(), 1000, 1000)))
-                        .orElse(track)
-                : action;
-        return new Flow(
-                flow.key(),
-                flow.cookie(),
-                flow.instructions().stream()
-                        .map(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
-                                ? new Instruction.ApplyActions(
-                                        actions.stream().map(narrow).toList())
-                                : instruction)
-                        .toList());
     }
 
     @ParameterizedTest

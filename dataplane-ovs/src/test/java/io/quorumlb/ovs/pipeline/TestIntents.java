@@ -9,7 +9,11 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.Nat;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
@@ -17,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.UnaryOperator;
 
 /** Builds intents with defaults, so that a test specifies only the relevant fields. */
 public final class TestIntents {
@@ -63,5 +68,25 @@ public final class TestIntents {
                 Optional.empty(),
                 SwitchIntent.PoolStatus.SERVING,
                 Optional.empty());
+    }
+
+    /** Returns the flows with the port range of source NAT, which is too large to fill in a test, set to one port. */
+    public static List<Flow> withSourcePort(List<Flow> flows, int port) {
+        UnaryOperator<Action> narrow = action -> action instanceof Action.Conntrack track
+                ? track.nat()
+                        .filter(nat -> nat.side() == Nat.Side.SOURCE)
+                        .map(nat -> track.with(Nat.source(nat.address().orElseThrow(), port, port)))
+                        .orElse(track)
+                : action;
+        return flows.stream()
+                .map(flow -> new Flow(
+                        flow.key(),
+                        flow.cookie(),
+                        flow.instructions().stream()
+                                .map(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
+                                        ? new Instruction.ApplyActions(actions.stream().map(narrow).toList())
+                                        : instruction)
+                                .toList()))
+                .toList();
     }
 }

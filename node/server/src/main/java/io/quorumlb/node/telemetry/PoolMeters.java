@@ -41,6 +41,14 @@ final class PoolMeters {
                                 count));
             }
         }
+        connections
+                .sourceNat()
+                .ifPresent(count -> meters.gauge(
+                        "quorumlb.source.nat.connections",
+                        "Source NAT connections on the userspace datapath, including recently closed ones; at most "
+                                + TrackedConnections.SOURCE_NAT_MAX,
+                        Tags.empty(),
+                        count));
         meters.sweep();
     }
 }

@@ -13,6 +13,7 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.telemetry.NodeCounters;
 import io.quorumlb.node.telemetry.NodeEnvironment;
 import io.quorumlb.node.telemetry.NodeMeters;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.pipeline.TrackedConnections;
 import java.io.File;
 import java.time.Duration;
@@ -52,7 +53,7 @@ final class MetricsPages {
     Supplier<String> of(SimCluster cluster, NodeId id, File disk, Duration ahead) {
         NodeState state = cluster.node(id).state();
         MonotonicTime now = cluster.now();
-        var tracked = new TrackedConnections(new TreeMap<>(Map.of(ClusterFixture.WEB, 12L)));
+        var tracked = new TrackedConnections(new TreeMap<>(Map.of(ClusterFixture.WEB, 12L, new ConntrackZones.ByPoolId().clientSide(), 40L)));
         var counters = new NodeCounters(
                 TreeMap::new,
                 () -> 0,

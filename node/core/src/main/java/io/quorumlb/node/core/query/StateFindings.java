@@ -10,6 +10,9 @@ import io.quorumlb.node.core.report.state.RepairCounts;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.flow.SwitchDatabase;
+import io.quorumlb.ovs.pipeline.DropCause;
+import io.quorumlb.ovs.pipeline.FlowCounterKey;
+import io.quorumlb.ovs.pipeline.TrackedConnections;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +22,7 @@ import java.util.List;
  * report because they depend on time or are only advice.
  */
 public final class StateFindings {
-    /** Older flow repairs are no longer reported. */
+    /** Older flow repairs and port shortages are no longer reported. */
     private static final Duration RECENT = Duration.ofHours(1);
 
     /** Without these limits Open vSwitch starts threads for every core and can starve other processes. */
@@ -40,6 +43,7 @@ public final class StateFindings {
     public static List<DoctorFinding> of(NodeState state, MonotonicTime now) {
         var findings = new StateFindings(state);
         findings.checkRepairs(now);
+        findings.checkSourcePorts(now);
         state.datapath().setup().database().ifPresent(findings::checkDatabase);
         findings.checkBgpSessions();
         LeaderStepDown.gossipQuorumLoss(state, now)
@@ -66,6 +70,33 @@ public final class StateFindings {
                                     counts.added(),
                                     counts.altered()));
         }
+    }
+
+    private void checkSourcePorts(MonotonicTime now) {
+        state.counters().exhaustedAt().forEach((drop, at) -> {
+            Duration ago = now.since(at);
+            if (ago.compareTo(RECENT) <= 0) {
+                add(
+                        FindingCode.SOURCE_PORTS_EXHAUSTED,
+                        "source NAT dropped %d packets, the last %d s ago: %s"
+                                .formatted(state.counters().rated(drop).total().packets(), ago.toSeconds(), shortage(drop)));
+            }
+        });
+    }
+
+    private String shortage(FlowCounterKey.Dropped drop) {
+        if (drop.cause() == DropCause.CONNTRACK_FULL) {
+            return "the node has reached its limit of %d connections".formatted(TrackedConnections.SOURCE_NAT_MAX);
+        }
+        if (drop.memberId() == 0) {
+            return "the node has no gateway address in a member's segment and address family";
+        }
+        return state.cluster()
+                .model()
+                .members()
+                .find(drop.memberId())
+                .map(member -> "no source port is free for member %s at %s".formatted(member.name(), member.key()))
+                .orElse("no source port is free for a deleted member");
     }
 
     private void checkDatabase(SwitchDatabase database) {

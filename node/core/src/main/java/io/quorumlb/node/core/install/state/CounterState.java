@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.install.state;
 
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.pipeline.DropCause;
 import io.quorumlb.ovs.pipeline.FlowCounterKey;
 import io.quorumlb.ovs.pipeline.FlowCounters;
 import io.quorumlb.ovs.pipeline.PacketCount;
@@ -18,14 +19,17 @@ import java.util.TreeMap;
  * @param later the newest sample used for rates
  * @param earlier the previous sample, at least one second older
  * @param olderActiveAt by pool, the last time at which a connection that predates a handover was active
+ * @param exhaustedAt the last time at which each count of exhausted source NAT ports or entries increased
  */
 public record CounterState(
         FlowCounters counters,
         Optional<MonotonicTime> readAt,
         Optional<Sample> later,
         Optional<Sample> earlier,
-        SortedMap<Integer, MonotonicTime> olderActiveAt) {
+        SortedMap<Integer, MonotonicTime> olderActiveAt,
+        SortedMap<FlowCounterKey.Dropped, MonotonicTime> exhaustedAt) {
     public CounterState {
+        exhaustedAt = Collections.unmodifiableSortedMap(exhaustedAt);
         olderActiveAt = Collections.unmodifiableSortedMap(olderActiveAt);
     }
 
@@ -39,7 +43,7 @@ public record CounterState(
 
     public static CounterState none() {
         return new CounterState(
-                FlowCounters.none(), Optional.empty(), Optional.empty(), Optional.empty(), new TreeMap<>());
+                FlowCounters.none(), Optional.empty(), Optional.empty(), Optional.empty(), new TreeMap<>(), new TreeMap<>());
     }
 
     public CounterState read(FlowCounters next, MonotonicTime now) {
@@ -51,8 +55,22 @@ public record CounterState(
                         Optional.of(now),
                         Optional.of(new Sample(next.totals(), now)),
                         later,
-                        olderActivity(next, now))
-                : new CounterState(next, Optional.of(now), later, earlier, olderActivity(next, now));
+                        olderActivity(next, now), exhaustion(next, now))
+                : new CounterState(next, Optional.of(now), later, earlier, olderActivity(next, now), exhaustion(next, now));
+    }
+
+    /** The first dump of a controller may show drops of any age, so only an increase counts. */
+    private SortedMap<FlowCounterKey.Dropped, MonotonicTime> exhaustion(FlowCounters next, MonotonicTime now) {
+        SortedMap<FlowCounterKey.Dropped, MonotonicTime> times = new TreeMap<>();
+        next.totals().forEach((counted, total) -> {
+            if (counted instanceof FlowCounterKey.Dropped drop
+                    && (drop.cause() == DropCause.NO_SOURCE_PORT || drop.cause() == DropCause.CONNTRACK_FULL)) {
+                boolean increased =
+                        readAt.isPresent() && !total.equals(counters.totals().getOrDefault(drop, PacketCount.ZERO));
+                Optional.ofNullable(increased ? now : exhaustedAt.get(drop)).ifPresent(at -> times.put(drop, at));
+            }
+        });
+        return times;
     }
 
     /** A new handover counts as active until a later dump shows otherwise. */

@@ -297,6 +297,13 @@ public enum FindingCode {
             "Run 'sysctl -w NAME=VALUE'. Otherwise connections break during a handover or on a shared"
                     + " member port. The controller sets it unless /proc/sys is read-only, as in a container; its"
                     + " log shows why it could not."),
+    SOURCE_PORTS_EXHAUSTED(
+            "source-ports-exhausted",
+            Severity.WARNING,
+            "[Source NAT](../configuration/source-nat.md) dropped new connections because it had no free source port or"
+                    + " conntrack entry.",
+            "Add source addresses with 'lbctl segment set SEGMENT --add-source NODE=ADDRESS', add members, or limit the"
+                    + " listener's connection rate. The finding clears one hour after the last drop."),
     WATCHDOG_MISSING(
             "watchdog-missing",
             Severity.WARNING,

@@ -1,0 +1,89 @@
+package io.quorumlb.ovs.pipeline;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.install.OvsDatapath;
+import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.testbed.DualStackFixture;
+import io.quorumlb.ovs.testbed.DualStackFixture.Role;
+import io.quorumlb.ovs.testbed.DualStackLab;
+import io.quorumlb.testing.Namespace;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Sends real packets through source NAT on dedicated links, with routed VIPs and a {@code nat} pool beside it. */
+@Tag("slow")
+@Timeout(300)
+class SourceNatDedicatedLinksTest {
+    @SuppressWarnings("NullAway.Init") // set before all tests
+    private static DualStackLab lab;
+
+    @SuppressWarnings("NullAway.Init") // set before all tests
+    private static OvsDatapath node;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        lab = new DualStackLab(directory);
+        node = lab.datapath();
+        SwitchIntent nat = DualStackFixture.intent();
+        SortedMap<String, SegmentPort> segments = new TreeMap<>(nat.segments());
+        segments.replaceAll((_, segment) -> segment.withSources(segment.gateways()));
+        List<Integer> unchanged = Stream.of(IpFamily.values())
+                .map(family -> DualStackFixture.pool(family, Role.EVERYTHING))
+                .toList();
+        List<ServedPool> pools = nat.pools().stream()
+                .map(pool -> unchanged.contains(pool.id()) ? pool : pool.with(Forwarding.SOURCE_NAT))
+                .toList();
+        PoolChanges.install(node, nat.withSegments(segments).with(nat.listeners(), pools));
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+        lab.close();
+    }
+
+    /** Sends requests, and checks the port and the source address that each member saw. */
+    private static void assertTranslated(Namespace from, IpAddress client, String kind, int vip, int port, int memberPort) {
+        IpFamily family = client.family();
+        for (String line : lab.ask(from, kind, client, DualStackFixture.vip(family, vip), port, 4)) {
+            String[] words = line.split(" ", -1);
+            assertEquals(5, words.length, line);
+            int network = DualStackFixture.members().stream()
+                    .filter(member -> member.address().equals(IpAddress.parse(words[1])))
+                    .findFirst()
+                    .orElseThrow()
+                    .network();
+            assertEquals(memberPort, Integer.parseInt(words[2]), line);
+            assertTrue(DualStackFixture.gateways(family, network).contains(IpAddress.parse(words[3])), line);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void servesEveryKindOfListener(IpFamily family) {
+        IpAddress client = DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1);
+        assertTranslated(lab.router(), client, "tcp", 1, 80, 8080);
+        assertTranslated(lab.router(), client, "udp", 1, 53, 5353);
+        assertTranslated(lab.router(), client, "tcp", 1, 9012, 9012);
+        assertTranslated(lab.router(), client, "udp", 2, 12_345, 12_345);
+        assertTranslated(lab.router(), client, "tcp", 3, 80, 8081);
+        String ofNatPool = lab.ask(lab.router(), "tcp", client, DualStackFixture.vip(family, 3), 8080, 1).getFirst();
+        assertTrue(ofNatPool.contains(" 8080 " + client + " "), ofNatPool);
+    }
+}

@@ -1,0 +1,152 @@
+package io.quorumlb.contracts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static io.quorumlb.ovs.testbed.FlatFixture.PORT;
+import static io.quorumlb.ovs.testbed.FlatFixture.nodeMac;
+
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.ovs.flow.FlowDelta;
+import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.SwitchPort;
+import io.quorumlb.ovs.install.CookieOwner;
+import io.quorumlb.ovs.install.Datapath;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.install.OvsBridge;
+import io.quorumlb.ovs.install.OvsDatapath;
+import io.quorumlb.ovs.openflow.SwitchWatcher;
+import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.Pipeline;
+import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.TestIntents;
+import io.quorumlb.ovs.testbed.FlatFixture;
+import io.quorumlb.ovs.testbed.PrivateSwitch;
+import io.quorumlb.simulated.ovs.Packet;
+import io.quorumlb.simulated.ovs.SimulatedConntrack;
+import io.quorumlb.simulated.ovs.SimulatedSwitch;
+import io.quorumlb.simulated.ovs.Verdict;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Sends the same packets through source NAT in the simulated switch and in Open vSwitch, and compares the flows that
+ * they match. A trace would not do, because it does not consult conntrack.
+ */
+@Tag("slow")
+class SourceNatContractTest {
+    private static final CookieOwner OWNER = new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK);
+    private static final int SOURCE_PORT = 1000;
+    private static final int SYN = 0x02;
+    private static final int SYN_ACK = 0x12;
+    private static final int ACK = 0x10;
+
+    private final SimulatedSwitch model = new SimulatedSwitch(OWNER, List.of(new SwitchPort(PORT, "p1", nodeMac(1))));
+    private final SimulatedConntrack conntrack = new SimulatedConntrack();
+    private final SortedMap<FlowKey, Long> matched = new TreeMap<>();
+
+    @ParameterizedTest
+    @EnumSource
+    void bothSwitchesMatchTheSameFlows(IpFamily family, @TempDir Path directory) throws DatapathException {
+        IpAddress vip = FlatFixture.vip(family);
+        IpAddress client = FlatFixture.client(family);
+        IpAddress member = FlatFixture.member(family, 1);
+        IpAddress source = FlatFixture.gateway(family, 1);
+        MacAddress clientMac = FlatFixture.mac(50);
+        MacAddress memberMac = FlatFixture.mac(21);
+        SwitchIntent intent = FlatFixture.intent(
+                1,
+                FlatFixture.ownership(1, 1, 2, OptionalInt.of(2)),
+                List.of(
+                        TestIntents.listener(1, 7, vip, Traffic.port(Protocol.TCP, 80)),
+                        TestIntents.listener(2, 7, vip, Traffic.port(Protocol.UDP, 80))),
+                List.of(FlatFixture.pool(7, Forwarding.SOURCE_NAT, family, 8080, 1)));
+        // With a single source port, both switches allocate the same one.
+        List<Flow> flows = TestIntents.withSourcePort(Pipeline.flows(intent), SOURCE_PORT);
+        Duration timeout = Duration.ofSeconds(30);
+        try (var ovs = new PrivateSwitch(directory);
+                var real = new OvsDatapath(
+                        new OvsBridge(directory, PrivateSwitch.BRIDGE, timeout, timeout),
+                        OWNER,
+                        SwitchWatcher.none(),
+                        Optional::empty)) {
+            ovs.vsctl("del-port", "p1", "--", "del-port", "p2");
+            ovs.addDummyPorts(PORT, PORT);
+            for (Datapath datapath : List.of(real, model)) {
+                datapath.install(FlowDelta.between(datapath.readBack().ownFlows(), flows));
+            }
+            Packet request = Packet.tcp(PORT, clientMac, nodeMac(1), client, 4711, vip, 80);
+            Packet reply = Packet.tcp(PORT, memberMac, nodeMac(1), member, 8080, source, SOURCE_PORT);
+            Packet datagram = Packet.udp(PORT, clientMac, nodeMac(1), client, 4711, vip, 80);
+
+            assertEquals(Optional.empty(), send(ovs, reply.with(Field.TCP_FLAGS, SYN_ACK)));
+            Packet forwarded = send(ovs, request.with(Field.TCP_FLAGS, SYN)).orElseThrow();
+            assertEquals(List.of(source, SOURCE_PORT, member, 8080, memberMac), endpoints(forwarded));
+            Packet returned = send(ovs, reply.with(Field.TCP_FLAGS, SYN_ACK)).orElseThrow();
+            assertEquals(List.of(vip, 80, client, 4711, clientMac), endpoints(returned));
+            assertEquals(endpoints(forwarded), endpoints(send(ovs, request.with(Field.TCP_FLAGS, ACK)).orElseThrow()));
+            assertEquals(Optional.empty(), send(ovs, request.with(Field.TCP_SRC, 4712).with(Field.TCP_FLAGS, SYN)));
+
+            assertEquals(nodeMac(2), send(ovs, datagram).orElseThrow().destinationMac());
+            Packet fromPeer = datagram.with(Field.ETH_SRC, nodeMac(2).value());
+            assertEquals(endpoints(forwarded), endpoints(send(ovs, fromPeer.with(Field.IP_TTL, 0)).orElseThrow()));
+            Packet response = Packet.udp(PORT, memberMac, nodeMac(1), member, 8080, source, SOURCE_PORT);
+            assertEquals(endpoints(returned), endpoints(send(ovs, response).orElseThrow()));
+            Packet unknown = fromPeer.with(Field.UDP_SRC, 4712).with(Field.IP_TTL, 4);
+            assertEquals(3, send(ovs, unknown).orElseThrow().get(Field.IP_TTL));
+
+            ovs.appctl("revalidator/purge");
+            SortedMap<FlowKey, Long> counted = new TreeMap<>();
+            real.readBack().own().values().stream()
+                    .filter(flow -> flow.packets() > 0)
+                    .forEach(flow -> counted.put(flow.flow().key(), flow.packets()));
+            assertEquals(matched, counted);
+        }
+    }
+
+    private static List<Object> endpoints(Packet packet) {
+        return List.of(
+                packet.source(), packet.sourcePort(), packet.destination(), packet.destinationPort(), packet.destinationMac());
+    }
+
+    /** Sends a packet through both switches, and returns it as it leaves the simulated one. */
+    private Optional<Packet> send(PrivateSwitch ovs, Packet packet) {
+        boolean tcp = packet.get(Field.IP_PROTO) == Packet.IPPROTO_TCP;
+        String network = packet.isIpv6()
+                ? "eth_type(0x86dd),ipv6(src=%s,dst=%s,label=0,proto=%d,tclass=0,hlimit=%d,frag=no)"
+                : "eth_type(0x0800),ipv4(src=%s,dst=%s,proto=%d,tos=0,ttl=%d,frag=no)";
+        ovs.appctl(
+                "netdev-dummy/receive",
+                "p1",
+                "eth(src=%s,dst=%s),%s,%s(src=%d,dst=%d)%s"
+                        .formatted(
+                                packet.sourceMac(),
+                                packet.destinationMac(),
+                                network.formatted(
+                                        packet.source(),
+                                        packet.destination(),
+                                        packet.get(Field.IP_PROTO),
+                                        packet.get(Field.IP_TTL)),
+                                tcp ? "tcp" : "udp",
+                                packet.sourcePort(),
+                                packet.destinationPort(),
+                                tcp ? ",tcp_flags(%#x)".formatted(packet.get(Field.TCP_FLAGS)) : ""));
+        Verdict verdict = model.trace(packet, conntrack);
+        verdict.path().forEach(key -> matched.merge(key, 1L, Long::sum));
+        return verdict instanceof Verdict.Sent sent ? Optional.of(sent.first().packet()) : Optional.empty();
+    }
+}
