@@ -37,12 +37,10 @@ final class SourceNatResponder {
                 : new Action.DecTtl();
         return List.of(
                 flush(zones.clientSide(), tuple.get()),
-                new OutgoingFrame(
-                        packet.frame(),
-                        List.of(
-                                ttl,
-                                new Action.SetField(Field.IN_PORT, Integer.toUnsignedLong(packet.port())),
-                                new Action.Resubmit(PipelineTable.INGRESS.id()))));
+                new PacketInResponse.Reinject(
+                        packet.port(),
+                        new OutgoingFrame(
+                                packet.frame(), List.of(ttl, new Action.Resubmit(PipelineTable.INGRESS.id())))));
     }
 
     private static PacketInResponse flush(int zone, TransportFrame tuple) {

@@ -3,7 +3,17 @@ package io.quorumlb.ovs.openflow;
 import io.quorumlb.net.IpAddress;
 
 /** A request to the switch in response to a packet-in. The switch executes responses in order and confirms none. */
-public sealed interface PacketInResponse permits OutgoingFrame, PacketInResponse.FlushConnection {
+public sealed interface PacketInResponse
+        permits OutgoingFrame, PacketInResponse.Reinject, PacketInResponse.FlushConnection {
+    /**
+     * Runs a frame's actions as if it had arrived on a port. Setting {@code in_port} in an action would not do: the
+     * switch then drops the packet at its first recirculation.
+     *
+     * @param port OpenFlow input port
+     * @param frame the frame and its actions
+     */
+    record Reinject(int port, OutgoingFrame frame) implements PacketInResponse {}
+
     /**
      * Deletes one conntrack entry, in constant time.
      *

@@ -149,9 +149,14 @@ final class RequestEncoder {
 
     /** Writes a packet-out with the given actions. */
     static void packetOut(byte[] frame, List<Action> actions, int xid, ByteBuf out) {
+        packetOut(FROM_CONTROLLER, frame, actions, xid, out);
+    }
+
+    /** Writes a packet-out whose packet has the given pipeline fields, such as an input port. */
+    static void packetOut(Match fields, byte[] frame, List<Action> actions, int xid, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_PACKET_OUT, xid);
         out.writeInt(Wire.OFP_NO_BUFFER).writeShort(0).writeZero(2);
-        OxmCodec.encode(FROM_CONTROLLER, out);
+        OxmCodec.encode(fields, out);
         int begin = out.writerIndex();
         actions.forEach(action -> ActionCodec.encode(action, out));
         out.setShort(start + Wire.HEADER_LENGTH + 4, out.writerIndex() - begin);

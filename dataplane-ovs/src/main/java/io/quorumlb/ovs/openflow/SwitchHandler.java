@@ -176,6 +176,13 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     private static void encode(PacketInResponse response, int xid, ByteBuf out) {
         switch (response) {
             case OutgoingFrame frame -> RequestEncoder.packetOut(frame.bytes(), frame.actions(), xid, out);
+            case PacketInResponse.Reinject(int port, OutgoingFrame frame) ->
+                RequestEncoder.packetOut(
+                        Match.of().with(Field.IN_PORT, Integer.toUnsignedLong(port)),
+                        frame.bytes(),
+                        frame.actions(),
+                        xid,
+                        out);
             case PacketInResponse.FlushConnection flush -> RequestEncoder.flushConnection(flush, xid, out);
         }
     }

@@ -130,6 +130,9 @@ public record RetainedFlows(SortedSet<Integer> pools, List<ServedListener> liste
             return listenerId.get().value() == listener.id();
         }
         IpAddress vip = listener.vip();
+        if (flow.key().table() == PipelineTable.CLIENT_REPLY.id()) {
+            return match.terms().contains(Headers.term(Headers.source(vip.family()), vip));
+        }
         List<Field> addressed = switch (vip.family()) {
             case IPV4 -> List.of(Headers.destination(vip.family()), Field.ARP_TPA);
             case IPV6 -> List.of(Headers.destination(vip.family()), Field.ND_TARGET);

@@ -32,7 +32,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -54,11 +56,43 @@ class PipelineDocumentTest {
                     sharing(IpFamily.IPV4),
                     sharing(IpFamily.IPV6),
                     directAndLimited(),
+                    sourceNat(IpFamily.IPV6, DatapathType.NETDEV, true),
+                    sourceNat(IpFamily.IPV4, DatapathType.SYSTEM, false),
                     EmptyPoolFixture.empty(_ -> new EmptyPolicy.FailOpen()),
                     EmptyPoolFixture.empty(_ -> new EmptyPolicy.Reject()),
                     EmptyPoolFixture.empty(EmptyPoolFixture::fallback))
             .flatMap(intent -> Pipeline.flows(intent).stream())
             .toList();
+
+    /** Returns a node with a source NAT pool that has a drained member, and with two source addresses. */
+    private static SwitchIntent sourceNat(IpFamily family, DatapathType datapath, boolean withPeers) {
+        ServedPool pool = FlatFixture.pool(7, Forwarding.SOURCE_NAT, family, 8080, 1)
+                .with(FlatFixture.pool(7, Forwarding.SOURCE_NAT, family, 8080, 1, 2)
+                        .members());
+        IpAddress vip = FlatFixture.vip(family);
+        SwitchIntent flat = FlatFixture.withSegment(
+                FlatFixture.intent(
+                        2,
+                        FlatFixture.ownership(2, 3, 3, OptionalInt.of(1)),
+                        List.of(
+                                TestIntents.listener(1, 7, vip, Traffic.port(Protocol.TCP, 80)),
+                                TestIntents.listener(2, 7, vip, Traffic.range(Protocol.TCP, 90, 99)),
+                                TestIntents.listener(3, 7, vip, new Traffic.AllPorts(Protocol.UDP))),
+                        List.of(pool)),
+                segment -> segment.withPeers(withPeers ? segment.peers() : new TreeSet<>())
+                        .withSources(
+                                new TreeSet<>(List.of(FlatFixture.gateway(family, 2), FlatFixture.gateway(family, 9))))
+                        .withRelayed(new TreeMap<>(Map.of(FlatFixture.gateway(family, 1), FlatFixture.nodeMac(1)))));
+        return new SwitchIntent(
+                flat.uplink(),
+                flat.nextHops(),
+                flat.segments(),
+                flat.listeners(),
+                flat.pools(),
+                flat.routers(),
+                flat.slotFunction(),
+                datapath);
+    }
 
     private static SwitchIntent handingOver(SwitchIntent intent, DatapathType datapath) {
         return new SwitchIntent(

@@ -1,11 +1,11 @@
 package io.quorumlb.ovs.pipeline;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
-import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
@@ -15,8 +15,11 @@ import io.quorumlb.ovs.testbed.DualStackLab;
 import io.quorumlb.testing.Namespace;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,7 +43,7 @@ class SourceNatDedicatedLinksTest {
     static void start(@TempDir Path directory) throws Exception {
         lab = new DualStackLab(directory);
         node = lab.datapath();
-        SwitchIntent nat = DualStackFixture.intent();
+        SwitchIntent nat = SegmentClientPacketsTest.intent();
         SortedMap<String, SegmentPort> segments = new TreeMap<>(nat.segments());
         segments.replaceAll((_, segment) -> segment.withSources(segment.gateways()));
         List<Integer> unchanged = Stream.of(IpFamily.values())
@@ -58,9 +61,11 @@ class SourceNatDedicatedLinksTest {
         lab.close();
     }
 
-    /** Sends requests, and checks the port and the source address that each member saw. */
-    private static void assertTranslated(Namespace from, IpAddress client, String kind, int vip, int port, int memberPort) {
+    /** Sends requests, and checks the port and the source address that each member saw. Returns their networks. */
+    private static Set<Integer> assertTranslated(
+            Namespace from, IpAddress client, String kind, int vip, int port, int memberPort) {
         IpFamily family = client.family();
+        Set<Integer> networks = new TreeSet<>();
         for (String line : lab.ask(from, kind, client, DualStackFixture.vip(family, vip), port, 4)) {
             String[] words = line.split(" ", -1);
             assertEquals(5, words.length, line);
@@ -71,7 +76,9 @@ class SourceNatDedicatedLinksTest {
                     .network();
             assertEquals(memberPort, Integer.parseInt(words[2]), line);
             assertTrue(DualStackFixture.gateways(family, network).contains(IpAddress.parse(words[3])), line);
+            networks.add(network);
         }
+        return networks;
     }
 
     @ParameterizedTest
@@ -83,7 +90,27 @@ class SourceNatDedicatedLinksTest {
         assertTranslated(lab.router(), client, "tcp", 1, 9012, 9012);
         assertTranslated(lab.router(), client, "udp", 2, 12_345, 12_345);
         assertTranslated(lab.router(), client, "tcp", 3, 80, 8081);
-        String ofNatPool = lab.ask(lab.router(), "tcp", client, DualStackFixture.vip(family, 3), 8080, 1).getFirst();
+        String ofNatPool = lab.ask(lab.router(), "tcp", client, DualStackFixture.vip(family, 3), 8080, 1)
+                .getFirst();
         assertTrue(ofNatPool.contains(" 8080 " + client + " "), ofNatPool);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void servesAMemberThroughItsOwnSegmentAndAnother(IpFamily family) {
+        String gateway = DualStackFixture.gateways(family, 20).getFirst().toString();
+        IpAddress member = DualStackFixture.members().stream()
+                .filter(site -> site.family() == family && site.role() == Role.PORTS && site.network() == 20)
+                .findFirst()
+                .orElseThrow()
+                .address();
+        lab.host(20).ip("route", "add", DualStackFixture.vip(family, 1).toString(), "via", gateway);
+        SortedSet<Integer> networks = new TreeSet<>();
+        // Each request goes to either segment, so both occur with near certainty.
+        for (int round = 0; round < 20 && networks.size() < 2; round++) {
+            networks.addAll(assertTranslated(lab.host(20), member, "tcp", 1, 80, 8080));
+        }
+        assertEquals(Set.of(20, 30), networks);
+        assertTranslated(lab.host(20), member, "udp", 1, 53, 5353);
     }
 }

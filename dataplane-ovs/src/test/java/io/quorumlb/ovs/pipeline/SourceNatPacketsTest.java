@@ -16,12 +16,9 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
-import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
-import io.quorumlb.ovs.flow.Instruction;
-import io.quorumlb.ovs.flow.Nat;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.OvsDatapath;
@@ -48,7 +45,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -461,6 +457,7 @@ public class SourceNatPacketsTest {
         steer(family, 2);
         assertEquals("member2 " + gateway(family, 2), flow(net.client(), address(family), nextPort++));
         assertEquals(RESET, net.client().echo(released, 100));
+        assertEquals("member2 " + gateway(family, 2), flow(net.client(), address(family), port));
     }
 
     @ParameterizedTest
@@ -489,13 +486,16 @@ public class SourceNatPacketsTest {
 
     @ParameterizedTest
     @EnumSource
-    void addedSourceAddressesShareNewConnections(IpFamily family) throws DatapathException {
+    void addedSourceAddressesShareNewConnectionsBehindARateLimit(IpFamily family) throws DatapathException {
         install(family, pool(family, 1));
         Greeting old = net.client().connect(address(family), 80);
+        List<ServedListener> limited = listeners(family).stream()
+                .map(listener -> listener.withConnectionRate(10_000))
+                .toList();
         SortedSet<IpAddress> sources = new TreeSet<>(List.of(gateway(family, 1), gateway(family, -9)));
         net.node(1)
                 .install(FlatFixture.withSegment(
-                        FlatFixture.intent(1, listeners(family), List.of(pool(family, 1))),
+                        FlatFixture.intent(1, limited, List.of(pool(family, 1))),
                         segment -> segment.withGateways(sources).withSources(sources)));
         assertEquals(FlatHost.OK, net.client().echo(old, 100));
         SortedSet<IpAddress> seen = new TreeSet<>();

@@ -84,7 +84,8 @@ public final class TestIntents {
                         flow.cookie(),
                         flow.instructions().stream()
                                 .map(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
-                                        ? new Instruction.ApplyActions(actions.stream().map(narrow).toList())
+                                        ? new Instruction.ApplyActions(
+                                                actions.stream().map(narrow).toList())
                                         : instruction)
                                 .toList()))
                 .toList();

@@ -1,8 +1,8 @@
 package io.quorumlb.contracts;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static io.quorumlb.ovs.testbed.FlatFixture.PORT;
 import static io.quorumlb.ovs.testbed.FlatFixture.nodeMac;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
@@ -98,12 +98,18 @@ class SourceNatContractTest {
             assertEquals(List.of(source, SOURCE_PORT, member, 8080, memberMac), endpoints(forwarded));
             Packet returned = send(ovs, reply.with(Field.TCP_FLAGS, SYN_ACK)).orElseThrow();
             assertEquals(List.of(vip, 80, client, 4711, clientMac), endpoints(returned));
-            assertEquals(endpoints(forwarded), endpoints(send(ovs, request.with(Field.TCP_FLAGS, ACK)).orElseThrow()));
-            assertEquals(Optional.empty(), send(ovs, request.with(Field.TCP_SRC, 4712).with(Field.TCP_FLAGS, SYN)));
+            assertEquals(
+                    endpoints(forwarded),
+                    endpoints(send(ovs, request.with(Field.TCP_FLAGS, ACK)).orElseThrow()));
+            assertEquals(
+                    Optional.empty(),
+                    send(ovs, request.with(Field.TCP_SRC, 4712).with(Field.TCP_FLAGS, SYN)));
 
             assertEquals(nodeMac(2), send(ovs, datagram).orElseThrow().destinationMac());
             Packet fromPeer = datagram.with(Field.ETH_SRC, nodeMac(2).value());
-            assertEquals(endpoints(forwarded), endpoints(send(ovs, fromPeer.with(Field.IP_TTL, 0)).orElseThrow()));
+            assertEquals(
+                    endpoints(forwarded),
+                    endpoints(send(ovs, fromPeer.with(Field.IP_TTL, 0)).orElseThrow()));
             Packet response = Packet.udp(PORT, memberMac, nodeMac(1), member, 8080, source, SOURCE_PORT);
             assertEquals(endpoints(returned), endpoints(send(ovs, response).orElseThrow()));
             Packet unknown = fromPeer.with(Field.UDP_SRC, 4712).with(Field.IP_TTL, 4);
@@ -120,7 +126,11 @@ class SourceNatContractTest {
 
     private static List<Object> endpoints(Packet packet) {
         return List.of(
-                packet.source(), packet.sourcePort(), packet.destination(), packet.destinationPort(), packet.destinationMac());
+                packet.source(),
+                packet.sourcePort(),
+                packet.destination(),
+                packet.destinationPort(),
+                packet.destinationMac());
     }
 
     /** Sends a packet through both switches, and returns it as it leaves the simulated one. */

@@ -1,10 +1,10 @@
 package io.quorumlb.node.core;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static io.quorumlb.node.core.ClusterFixture.N2;
 import static io.quorumlb.node.core.ClusterFixture.WEB;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.Command;
@@ -47,7 +47,9 @@ class SourceNatClusterTest {
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
         Segment segment = cluster.log.state().model().segmentOf(ROUTER).orElseThrow();
         cluster.log.operator(new Command.SetSegmentGateways(new Segment(
-                segment.id(), segment.name(), List.of(segment.networks().getFirst().withRouter(Optional.of(ROUTER))))));
+                segment.id(),
+                segment.name(),
+                List.of(segment.networks().getFirst().withRouter(Optional.of(ROUTER))))));
         cluster.log.operator(ClusterFixture.createMember("far", "p2", MemberKey.parse("198.51.100.7:8080")));
         routerAt(ROUTER_MAC);
         cluster.answers(FAR, true);
@@ -136,10 +138,11 @@ class SourceNatClusterTest {
 
     @Test
     void doctorReportsPortExhaustionForAnHour() {
-        Function<Duration, List<String>> findings = later -> StateFindings.of(cluster.node(N2).state(), cluster.now().plus(later)).stream()
-                .filter(finding -> finding.code() == FindingCode.SOURCE_PORTS_EXHAUSTED)
-                .map(DoctorFinding::problem)
-                .toList();
+        Function<Duration, List<String>> findings = later ->
+                StateFindings.of(cluster.node(N2).state(), cluster.now().plus(later)).stream()
+                        .filter(finding -> finding.code() == FindingCode.SOURCE_PORTS_EXHAUSTED)
+                        .map(DoctorFinding::problem)
+                        .toList();
         assertEquals(List.of(), findings.apply(Duration.ZERO));
         count(new FlowCounterKey.Dropped(DropCause.NO_SOURCE_PORT, PipelineTable.TRANSLATED.id(), WEB, FAR), 3);
         String message = findings.apply(Duration.ZERO).getFirst();

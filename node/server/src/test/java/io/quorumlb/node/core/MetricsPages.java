@@ -53,7 +53,8 @@ final class MetricsPages {
     Supplier<String> of(SimCluster cluster, NodeId id, File disk, Duration ahead) {
         NodeState state = cluster.node(id).state();
         MonotonicTime now = cluster.now();
-        var tracked = new TrackedConnections(new TreeMap<>(Map.of(ClusterFixture.WEB, 12L, new ConntrackZones.ByPoolId().clientSide(), 40L)));
+        var tracked = new TrackedConnections(
+                new TreeMap<>(Map.of(ClusterFixture.WEB, 12L, new ConntrackZones.ByPoolId().clientSide(), 40L)));
         var counters = new NodeCounters(
                 TreeMap::new,
                 () -> 0,

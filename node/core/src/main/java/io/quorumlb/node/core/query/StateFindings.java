@@ -79,7 +79,10 @@ public final class StateFindings {
                 add(
                         FindingCode.SOURCE_PORTS_EXHAUSTED,
                         "source NAT dropped %d packets, the last %d s ago: %s"
-                                .formatted(state.counters().rated(drop).total().packets(), ago.toSeconds(), shortage(drop)));
+                                .formatted(
+                                        state.counters().rated(drop).total().packets(),
+                                        ago.toSeconds(),
+                                        shortage(drop)));
             }
         });
     }

@@ -43,7 +43,12 @@ public record CounterState(
 
     public static CounterState none() {
         return new CounterState(
-                FlowCounters.none(), Optional.empty(), Optional.empty(), Optional.empty(), new TreeMap<>(), new TreeMap<>());
+                FlowCounters.none(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                new TreeMap<>(),
+                new TreeMap<>());
     }
 
     public CounterState read(FlowCounters next, MonotonicTime now) {
@@ -55,8 +60,10 @@ public record CounterState(
                         Optional.of(now),
                         Optional.of(new Sample(next.totals(), now)),
                         later,
-                        olderActivity(next, now), exhaustion(next, now))
-                : new CounterState(next, Optional.of(now), later, earlier, olderActivity(next, now), exhaustion(next, now));
+                        olderActivity(next, now),
+                        exhaustion(next, now))
+                : new CounterState(
+                        next, Optional.of(now), later, earlier, olderActivity(next, now), exhaustion(next, now));
     }
 
     /** The first dump of a controller may show drops of any age, so only an increase counts. */
