@@ -3,7 +3,7 @@ package io.quorumlb.linux;
 import io.quorumlb.linux.U32Filter.Chain;
 import io.quorumlb.linux.U32Filter.Hook;
 import io.quorumlb.linux.U32Filter.Jump;
-import io.quorumlb.linux.U32Filter.Key;
+import io.quorumlb.linux.U32Filter.Match;
 import io.quorumlb.linux.U32Filter.Mirred;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -42,12 +42,13 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd) {
 
     private static final int ETH_DESTINATION = -14;
     private static final int ETH_SOURCE = -8;
-    private static final Key MULTICAST = new Key(ETH_DESTINATION, 0x0100_0000, 0x0100_0000);
+    private static final Match MULTICAST = new Match(ETH_DESTINATION, 0x0100_0000, 0x0100_0000);
     /** Next header 58 (ICMPv6) and type 135. */
-    private static final List<Key> SOLICITATION =
-            List.of(new Key(4, 58 << 8, 0xff00), new Key(40, 135 << 24, 0xff00_0000));
+    private static final List<Match> SOLICITATION =
+            List.of(new Match(4, 58 << 8, 0xff00), new Match(40, 135 << 24, 0xff00_0000));
 
     /** A hash table of addresses. */
+    @SuppressWarnings("ImmutableEnumChecker") // Chain is an immutable record.
     enum Table {
         IPV4_DESTINATION(0x740, IPV4_IN, IpFamily.IPV4, 16),
         IPV6_DESTINATION(0x741, IPV6_IN, IpFamily.IPV6, 24),
@@ -81,7 +82,7 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd) {
 
     /** Returns the filters on the shared interface that do not depend on an address. */
     List<U32Filter> base() {
-        List<Key> toUs = mac(ETH_DESTINATION);
+        List<Match> toUs = mac(ETH_DESTINATION);
         return List.of(
                 jump(1, toUs, Table.IPV4_DESTINATION),
                 jump(1, toUs, Table.IPV6_DESTINATION),
@@ -112,9 +113,9 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd) {
         List<U32Filter> filters = new ArrayList<>();
         for (Table table : Table.values()) {
             if (table.family == address.family()) {
-                List<Key> keys = new ArrayList<>();
+                List<Match> keys = new ArrayList<>();
                 for (int at = 0; at < bytes.limit(); at += Integer.BYTES) {
-                    keys.add(new Key(table.offset + at, bytes.getInt(at), -1));
+                    keys.add(new Match(table.offset + at, bytes.getInt(at), -1));
                 }
                 filters.add(act(
                         table.chain,
@@ -139,22 +140,22 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd) {
                 });
     }
 
-    private List<Key> mac(int offset) {
+    private List<Match> mac(int offset) {
         return List.of(
-                new Key(offset, (int) (mac.value() >>> Short.SIZE), -1),
-                new Key(offset + Integer.BYTES, (int) (mac.value() << Short.SIZE), 0xffff_0000));
+                new Match(offset, (int) (mac.value() >>> Short.SIZE), -1),
+                new Match(offset + Integer.BYTES, (int) (mac.value() << Short.SIZE), 0xffff_0000));
     }
 
-    private static U32Filter jump(int rank, List<Key> keys, Table table) {
+    private static U32Filter jump(int rank, List<Match> keys, Table table) {
         var jump = new Jump(table.id, table.offset + (table.words() - 1) * Integer.BYTES);
         return new U32Filter(table.chain, rank, keys, "", Optional.of(jump), Optional.empty());
     }
 
-    private static U32Filter pass(Chain chain, List<Key> keys, String inputDevice) {
+    private static U32Filter pass(Chain chain, List<Match> keys, String inputDevice) {
         return new U32Filter(chain, 1, keys, inputDevice, Optional.empty(), Optional.empty());
     }
 
-    private static U32Filter act(Chain chain, int position, List<Key> keys, Mirred action) {
+    private static U32Filter act(Chain chain, int position, List<Match> keys, Mirred action) {
         return new U32Filter(chain, position, keys, "", Optional.empty(), Optional.of(action));
     }
 }

@@ -5,7 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import io.quorumlb.linux.U32Filter.Chain;
 import io.quorumlb.linux.U32Filter.Hook;
 import io.quorumlb.linux.U32Filter.Jump;
-import io.quorumlb.linux.U32Filter.Key;
+import io.quorumlb.linux.U32Filter.Match;
 import io.quorumlb.linux.U32Filter.Mirred;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -113,9 +113,9 @@ record TrafficControl(NetworkDevice device) {
 
     private static U32Filter parse(Chain chain, int handle, NetlinkAttributes options) {
         ByteBuffer selector = host(options.bytes(TCA_U32_SEL));
-        List<Key> keys = new ArrayList<>();
+        List<Match> keys = new ArrayList<>();
         for (int at = SELECTOR_BYTES; at + KEY_BYTES <= selector.limit(); at += KEY_BYTES) {
-            keys.add(new Key(
+            keys.add(new Match(
                     selector.getInt(at + 8), networkOrder(selector.getInt(at + 4)), networkOrder(selector.getInt(at))));
         }
         int link = options.number(TCA_U32_LINK) >>> U32Filter.TABLE_SHIFT;
@@ -182,21 +182,21 @@ record TrafficControl(NetworkDevice device) {
     }
 
     private static byte[] selector(U32Filter filter) {
-        ByteBuffer out =
-                host(new byte[SELECTOR_BYTES + KEY_BYTES * filter.keys().size()]);
+        byte[] selector = new byte[SELECTOR_BYTES + KEY_BYTES * filter.keys().size()];
+        ByteBuffer out = host(selector);
         out.put(0, (byte) (filter.jump().isEmpty() ? TC_U32_TERMINAL : 0));
         out.put(2, (byte) filter.keys().size());
         filter.jump()
                 .ifPresent(jump ->
                         out.putShort(10, (short) jump.hashOffset()).putInt(12, networkOrder(U32Filter.BUCKETS - 1)));
         out.position(SELECTOR_BYTES);
-        for (Key key : filter.keys()) {
+        for (Match key : filter.keys()) {
             out.putInt(networkOrder(key.mask()))
                     .putInt(networkOrder(key.value()))
                     .putInt(key.offset())
                     .putInt(0);
         }
-        return out.array();
+        return selector;
     }
 
     private static void addAction(NetlinkBatch batch, Mirred action) {
@@ -204,11 +204,8 @@ record TrafficControl(NetworkDevice device) {
             case INGRESS -> action.copy() ? TCA_INGRESS_MIRROR : TCA_INGRESS_REDIR;
             case EGRESS -> action.copy() ? TCA_EGRESS_MIRROR : TCA_EGRESS_REDIR;
         };
-        byte[] parameters = host(new byte[MIRRED_BYTES])
-                .putInt(8, verdict(action))
-                .putInt(20, kind)
-                .putInt(24, action.device())
-                .array();
+        byte[] parameters = new byte[MIRRED_BYTES];
+        host(parameters).putInt(8, verdict(action)).putInt(20, kind).putInt(24, action.device());
         batch.nested(
                 1,
                 () -> batch.attribute(TCA_ACT_KIND, "mirred")

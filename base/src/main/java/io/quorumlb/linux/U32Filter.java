@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param action the action on a match; without an action or a jump, the frame passes
  */
 record U32Filter(
-        Chain chain, int position, List<Key> keys, String inputDevice, Optional<Jump> jump, Optional<Mirred> action) {
+        Chain chain, int position, List<Match> keys, String inputDevice, Optional<Jump> jump, Optional<Mirred> action) {
     static final int TABLE_SHIFT = 20;
     static final int BUCKET_SHIFT = 12;
     static final int BUCKETS = 256;
@@ -38,7 +38,7 @@ record U32Filter(
     record Chain(Hook hook, int preference, int protocol) {}
 
     /** A condition on the 32 bits at a byte offset from the network header. */
-    record Key(int offset, int value, int mask) {}
+    record Match(int offset, int value, int mask) {}
 
     /** A jump to the bucket that the low byte of the 32 bits at the offset selects. */
     record Jump(int table, int hashOffset) {}

@@ -2,7 +2,6 @@ package io.quorumlb.node.setup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.testing.Namespace;
@@ -50,14 +49,14 @@ final class SharedLinkLab implements AutoCloseable {
         ovs = PrivateSwitch.inNamespace(rundir, host);
     }
 
-    /** Creates interface {@code lan0} on both sides. Skips the test if the kernel lacks that kind. */
+    /** Creates interface {@code lan0} on both sides. */
     void connect(Kind kind) {
         host.connect("wire", neighbour, "wire");
         boolean tagged = kind == Kind.VLAN || kind == Kind.VLAN_ON_BOND;
         String bond = "ip link add %1$s type bond mode active-backup; ip link set wire master %1$s";
         String vlan = "; ip link set %1$s up; ip link add lan0 link %1$s type vlan id 20";
         String rename = "ip link set wire name lan0";
-        boolean built = succeeds(
+        shell(
                 host,
                 switch (kind) {
                     case PLAIN -> rename;
@@ -66,7 +65,6 @@ final class SharedLinkLab implements AutoCloseable {
                     case VLAN -> "true" + vlan.formatted("wire");
                     case VLAN_ON_BOND -> bond.formatted("bond0") + vlan.formatted("bond0");
                 });
-        assumeTrue(built || PrivateSwitch.onKernel(), "this kernel has no " + kind);
         shell(neighbour, tagged ? "true" + vlan.formatted("wire") : rename);
         String addresses = "; ip address add 192.0.2.%1$d/24 dev lan0; ip address add 2001:db8::%1$d/64 dev lan0 nodad";
         shell(neighbour, "ip link set lan0 addrgenmode none; ip link set lan0 up" + addresses.formatted(1));

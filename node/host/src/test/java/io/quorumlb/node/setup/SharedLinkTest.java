@@ -12,7 +12,6 @@ import static io.quorumlb.node.setup.SharedLinkLab.succeeds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumlb.node.setup.SharedLinkLab.Kind;
 import java.io.IOException;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -117,17 +117,17 @@ class SharedLinkTest {
         lab.expect("unchanged", "undo lan0");
     }
 
-    @Tag("long")
+    @EnabledIfSystemProperty(named = "quorumlb.datapath", matches = "system", disabledReason = "runs in the VM")
     @ParameterizedTest
     @EnumSource(names = {"BOND", "VLAN", "VLAN_ON_BOND"})
     void stackedInterfacesCanBeShared(Kind kind) throws IOException {
         hostKeepsItsInterfaceWhileTheSwitchServesVips(kind);
     }
 
-    @Tag("long")
+    @EnabledIfSystemProperty(named = "quorumlb.datapath", matches = "system", disabledReason = "runs in the VM")
     @Test
     void bondThatRewritesMacAddressesIsRejected() {
-        assumeTrue(succeeds(lab.host, "ip link add lan0 type bond mode balance-alb"), "this kernel has no bonds");
+        shell(lab.host, "ip link add lan0 type bond mode balance-alb");
         String error = lab.agent.run("setup lan0");
         assertTrue(error.contains("links.lan.shared: lan0 is a bond in mode balance-tlb or balance-alb"), error);
     }

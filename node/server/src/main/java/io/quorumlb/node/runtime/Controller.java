@@ -8,6 +8,7 @@ import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.node.access.ClientAccess;
 import io.quorumlb.node.api.ControlEndpoint;
 import io.quorumlb.node.core.install.TrafficCounters;
+import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.report.LastCommit;
 import io.quorumlb.node.core.report.NodeHealthEvaluator;
 import io.quorumlb.node.core.report.PoolHealthEvaluator;
@@ -166,31 +167,39 @@ public final class Controller {
     /** Creates the metrics. The caller closes them. */
     public NodeMeters meters(Path dataDirectory, AdapterCounters adapters) {
         return new NodeMeters(
-                new NodeEnvironment(
-                        settings.self(), Node.version().orElse(""), dataDirectory.toFile(), InstantSource.system()),
-                () -> Optional.of(ReportBuilder.report(state(), now())),
-                new NodeCounters(
-                        () -> peerStatistics.counters().rejectedByReasonName(),
-                        () -> peerStatistics.counters().sent(),
-                        () -> peerStatistics.counters().sentBytes(),
-                        () -> peerStatistics.counters().dropped(),
-                        inbox::dropped,
-                        () -> performer.map(EffectPerformer::probesRejected).orElse(0L),
-                        () -> state().rechecksSkipped(),
-                        () -> state().neighbours(now()),
-                        () -> state().neighbourChanges(),
-                        () -> TrafficCounters.view(state(), now()),
-                        () -> performer.map(EffectPerformer::framesFailed).orElse(0L),
-                        adapters.packetsRejected(),
-                        adapters.errorsForwarded(),
-                        () -> PoolMembers.of(state().cluster()),
-                        () -> ServiceHealthEvaluator.of(state(), now()),
-                        () -> PoolHealthEvaluator.of(state(), now()),
-                        () -> NodeHealthEvaluator.of(state(), now()),
-                        adapters.tracked(),
-                        () -> performer.map(EffectPerformer::events).orElseGet(TreeMap::new),
-                        adapters.log(),
-                        () -> LastCommit.millis(state().cluster())));
+                        new NodeEnvironment(
+                                settings.self(),
+                                Node.version().orElse(""),
+                                dataDirectory.toFile(),
+                                InstantSource.system()),
+                        () -> Optional.of(ReportBuilder.report(state(), now())),
+                        new NodeCounters(
+                                () -> peerStatistics.counters().rejectedByReasonName(),
+                                () -> peerStatistics.counters().sent(),
+                                () -> peerStatistics.counters().sentBytes(),
+                                () -> peerStatistics.counters().dropped(),
+                                inbox::dropped,
+                                () -> performer
+                                        .map(EffectPerformer::probesRejected)
+                                        .orElse(0L),
+                                () -> state().rechecksSkipped(),
+                                () -> state().neighbours(now()),
+                                () -> state().neighbourChanges(),
+                                () -> TrafficCounters.view(state(), now()),
+                                () -> performer
+                                        .map(EffectPerformer::framesFailed)
+                                        .orElse(0L),
+                                adapters.packetsRejected(),
+                                adapters.errorsForwarded(),
+                                () -> PoolMembers.of(state().cluster()),
+                                () -> ServiceHealthEvaluator.of(state(), now()),
+                                () -> PoolHealthEvaluator.of(state(), now()),
+                                () -> NodeHealthEvaluator.of(state(), now()),
+                                adapters.tracked(),
+                                () -> performer.map(EffectPerformer::events).orElseGet(TreeMap::new),
+                                adapters.log(),
+                                () -> LastCommit.millis(state().cluster())))
+                .withSharedLinks(() -> SharedLinkCheck.of(state()));
     }
 
     /** Creates the performer of the loop's effects. The caller closes it. */

@@ -57,7 +57,8 @@ final class SharedLinkFilters {
                     device.redirect(desired.addresses());
                     errors.remove(device.name());
                 } catch (LinuxException e) {
-                    errors.put(device.name(), e.getMessage());
+                    // The read-back already names a missing interface.
+                    errors.put(device.name(), e.noInterface() ? "" : e.getMessage());
                 }
             }
         }

@@ -14,8 +14,10 @@ import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.install.state.TrafficView;
+import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.report.state.NodeReport;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -34,11 +36,13 @@ public final class NodeMeters implements AutoCloseable {
     private final PoolMeters poolMeters;
     private final ServiceMeters serviceMeters;
     private final StatusMeters statusMeters;
+    private final SharedLinkMeters sharedLinkMeters = new SharedLinkMeters(registry);
     private final NodeCounters counters;
     private final Timer successfulProbes;
     private final Timer failedProbes;
     private final Counter probesNotMade;
     private final Timer steps;
+    private Supplier<List<SharedLinkCheck.Status>> sharedLinks = List::of;
 
     /**
      * Registers the meters.
@@ -85,6 +89,12 @@ public final class NodeMeters implements AutoCloseable {
                 .register(registry);
     }
 
+    /** Adds the metrics of the node's shared links. */
+    public synchronized NodeMeters withSharedLinks(Supplier<List<SharedLinkCheck.Status>> links) {
+        sharedLinks = links;
+        return this;
+    }
+
     /** Records the duration of one step of the event loop. */
     public void recordStep(Duration time) {
         steps.record(time);
@@ -111,6 +121,7 @@ public final class NodeMeters implements AutoCloseable {
     public synchronized String scrape() {
         reportMeters.update(report.get());
         counterMeters.refresh();
+        sharedLinkMeters.update(sharedLinks.get());
         Optional<TrafficView> traffic = counters.traffic().get();
         traffic.ifPresent(trafficMeters::update);
         poolMeters.update(counters.pools().get(), counters.tracked().get());

@@ -39,7 +39,7 @@ final class ReportMeters {
         gauge("quorumlb.applied.index", "Index of the last applied Raft log entry", NodeReport::appliedIndex);
         gauge(
                 "quorumlb.announced",
-                "1 while at least one VIP is exported over an Established BGP session",
+                "1 while at least one VIP is exported over an Established BGP session, or the node can forward a VIP inside a segment",
                 report -> flag(report.announced()));
         gauge(
                 "quorumlb.problems",

@@ -11,6 +11,7 @@ import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.install.state.TrafficView;
+import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.report.PoolHealth;
 import io.quorumlb.node.core.report.PoolMembers;
 import io.quorumlb.node.core.report.state.InstallState;
@@ -43,7 +44,7 @@ class MetricsReferenceTest {
             Map.entry("Pools", "quorumlb_(pool|tables)_.*"),
             Map.entry("Members and probes", "quorumlb_(member|probes?|rechecks)_.*"),
             Map.entry("Switch", "quorumlb_(switch|flow|foreign|repaired|icmp)_.*|quorumlb_.*_packets_total"),
-            Map.entry("Network", "quorumlb_(announced|bgp|gateway|neighbour).*"),
+            Map.entry("Network", "quorumlb_(announced|bgp|gateway|shared_link|neighbour).*"),
             Map.entry("Raft and gossip", "quorumlb_(role|term|applied|last_commit|log|gossip|peer_age|peers).*"),
             Map.entry("Node", ".*"));
 
@@ -83,7 +84,8 @@ class MetricsReferenceTest {
             node.poolHealth.set(List.of(new PoolHealth(counted, Optional.of(false), List.of(drained), 1, 0)));
             node.events.put("member-health", 1L);
             node.peersRefused.put("cluster id", 1L);
-            return node.meters.scrape();
+            var link = new SharedLinkCheck.Status("eth0", 4, 0, new TreeSet<>(), "");
+            return node.meters.withSharedLinks(() -> List.of(link)).scrape();
         }
     }
 

@@ -18,7 +18,10 @@ final class KnownHosts {
 
     /** Returns the node that has the address on one of its interfaces. */
     static Optional<NodeId> node(NodeState state, IpAddress address) {
-        if (interfaces(state).anyMatch(link -> link.addresses().contains(address))) {
+        if (interfaces(state).anyMatch(link -> link.addresses().contains(address))
+                || state.network().view().stream()
+                        .flatMap(view -> view.sharedLinks().values().stream())
+                        .anyMatch(link -> link.hostAddresses().contains(address))) {
             return Optional.of(state.settings().self());
         }
         for (Map.Entry<NodeId, IpAddress> node :

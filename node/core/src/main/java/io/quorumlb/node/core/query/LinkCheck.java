@@ -41,7 +41,10 @@ public final class LinkCheck {
     /** Returns the first conflict in the change from the node's configuration to the given one. */
     public static Optional<Conflict> conflict(NodeState state, Model after) {
         var check = new LinkCheck(state, after);
-        return check.checkSegments().or(check::checkModes).or(check::checkNewMembers);
+        return check.checkSegments()
+                .or(check::checkModes)
+                .or(check::checkNewMembers)
+                .or(check::checkNewListeners);
     }
 
     /** Returns false if no new member can conflict, so that its creation need not be simulated. */
@@ -116,6 +119,15 @@ public final class LinkCheck {
                         .flatMap(pool -> checkMember(pool, member).stream()
                                 .map(message -> new Conflict(
                                         ObjectKind.MEMBER, pool.name() + "/" + member.name(), "address", message))))
+                .findFirst();
+    }
+
+    private Optional<Conflict> checkNewListeners() {
+        return after.listeners().changedSince(before.listeners()).stream()
+                .filter(id -> !before.listeners().containsKey(id))
+                .flatMap(id -> after.listeners().find(id).stream())
+                .flatMap(listener -> VipCheck.unannounceable(state, after, listener.vip()).stream()
+                        .map(message -> new Conflict(ObjectKind.LISTENER, listener.name(), "vip", message)))
                 .findFirst();
     }
 

@@ -1,10 +1,13 @@
 package io.quorumlb.node.core.query;
 
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.VipRules;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Checks an address before it becomes a VIP, because announcing it would cut off any host that uses it. The check knows
@@ -33,6 +36,28 @@ public final class VipCheck {
                         .flatMap(link -> LinkCheck.neighbourConflict(state, link, vip).stream())
                         .findFirst()
                         .map("VIP "::concat));
+    }
+
+    /**
+     * Returns the reason why no node could announce a VIP, with the next step; empty if it needs no route or some node
+     * may run BIRD.
+     *
+     * @param model the configuration that the VIP becomes part of
+     */
+    public static Optional<String> unannounceable(NodeState state, Model model, IpAddress vip) {
+        boolean bgp = state.settings().bgp()
+                || state.gossip().peers().values().stream()
+                        .flatMap(peer -> peer.report().stream())
+                        .anyMatch(report -> !report.routes().withoutBgp());
+        if (bgp || model.segmentOf(vip).isPresent()) {
+            return Optional.empty();
+        }
+        String prefixes =
+                model.segments().values().stream().map(Segment::prefixes).collect(Collectors.joining(", "));
+        return Optional.of(
+                ("VIP %s is outside every segment (%s) and needs BGP, but no node runs BIRD; choose an unused address"
+                                + " inside a segment, or add the 'announce' section to node.yaml")
+                        .formatted(vip, prefixes.isEmpty() ? "there is none yet" : prefixes));
     }
 
     private static Optional<String> describeOwner(NodeState state, IpAddress address) {

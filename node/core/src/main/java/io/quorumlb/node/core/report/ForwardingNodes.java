@@ -142,15 +142,19 @@ public final class ForwardingNodes {
         return List.copyOf(silent);
     }
 
-    /** Returns why nodes that have a route for the VIP do not export it, one message per cause. */
+    /** Returns why nodes do not export the VIP although they have its route, or run without BIRD; one message per cause. */
     List<String> exportProblems(IpAddress vip) {
         SortedMap<String, List<NodeId>> nodes = new TreeMap<>();
+        boolean needsRoute = !cluster.model().ownedVips().containsKey(vip);
         reporters.forEach((node, reporter) -> reporter.report
                 .routes()
                 .gap(vip)
                 .filter(RouteGap::offered)
-                .ifPresent(gap -> nodes.computeIfAbsent(gap.reason(), _ -> new ArrayList<>())
-                        .add(node)));
+                .map(RouteGap::reason)
+                .or(() -> Optional.of("runs without BGP, which a VIP outside every segment needs")
+                        .filter(_ -> needsRoute && reporter.report.routes().withoutBgp()))
+                .ifPresent(reason ->
+                        nodes.computeIfAbsent(reason, _ -> new ArrayList<>()).add(node)));
         return nodes.entrySet().stream()
                 .map(entry -> "%s: %s".formatted(names(entry.getValue()), entry.getKey()))
                 .toList();

@@ -14,6 +14,7 @@ import io.quorumlb.node.core.gateway.PeerPathProbe;
 import io.quorumlb.node.core.install.state.BuiltTable;
 import io.quorumlb.node.core.install.state.SwitchSetup;
 import io.quorumlb.node.core.install.state.SwitchState;
+import io.quorumlb.node.core.network.AddressRedirects;
 import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.node.core.report.state.GatewayReport;
 import io.quorumlb.node.core.report.state.InstallState;
@@ -76,6 +77,11 @@ public final class ReportBuilder {
             state.datapath().verified().stream()
                     .flatMap(verified -> verified.segments().values().stream())
                     .forEach(segment -> answersFor.addAll(segment.gateways()));
+            answersFor.removeIf(address -> AddressRedirects.attachmentOf(
+                            state.settings(), state.cluster().model(), address)
+                    .filter(link ->
+                            !AddressRedirects.reachesSwitch(state.network().view(), link, address))
+                    .isPresent());
         }
         return new GatewayReport(
                 PeerPathProbe.localAddresses(state.settings(), state.network().view()),

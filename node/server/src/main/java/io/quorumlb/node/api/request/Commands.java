@@ -178,9 +178,11 @@ public final class Commands {
                 request.getListener().toBuilder().clearId().clearRevision().build(),
                 LoadBalancerCommands.vips(state.cluster().model()));
         Listener listener = validated("listener", () -> ModelCodec.fromWire(RequestDefaults.fill(message)));
-        VipCheck.conflict(state, listener.vip()).ifPresent(reason -> {
-            throw ApiErrors.invalid("listener.vip", reason);
-        });
+        VipCheck.conflict(state, listener.vip())
+                .or(() -> VipCheck.unannounceable(state, state.cluster().model(), listener.vip()))
+                .ifPresent(reason -> {
+                    throw ApiErrors.invalid("listener.vip", reason);
+                });
         return new Command.CreateListener(requireName("listener.pool", message.getPool()), listener);
     }
 

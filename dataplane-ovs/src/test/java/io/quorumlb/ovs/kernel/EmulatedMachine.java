@@ -1,0 +1,84 @@
+package io.quorumlb.ovs.kernel;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Repository;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
+
+/** Runs commands and tests in a virtual machine with a Debian kernel; see {@code verify/tools/vm}. */
+public final class EmulatedMachine {
+    private static final Path ROOT = Repository.ROOT;
+
+    private EmulatedMachine() {}
+
+    /**
+     * Runs test classes on the kernel datapath, without their long tests.
+     *
+     * @param name the name of the log file in {@code target}
+     * @param libraries an empty directory
+     */
+    public static void runTests(String name, String release, List<Class<?>> tests, Path libraries)
+            throws IOException, InterruptedException {
+        OvsTools.require("ovs-vswitchd");
+        String java = System.getProperty("java.home");
+        var command = new ArrayList<>(List.of(
+                "--show",
+                java,
+                "--show",
+                ROOT.toString(),
+                "--show",
+                libraries.toString(),
+                "env",
+                "SLOWNESS=8",
+                java + "/bin/java",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Dquorumlb.datapath=system",
+                // The machine itself ends what hangs; how long a test takes there depends on who else is busy here.
+                "-Djunit.jupiter.execution.timeout.mode=disabled",
+                "-cp",
+                classPath(libraries),
+                TestProgram.class.getName()));
+        tests.forEach(test -> command.add(test.getName()));
+        run(name, release, command);
+    }
+
+    static void run(String name, String release, List<String> arguments) throws IOException, InterruptedException {
+        var command = new ArrayList<>(List.of(ROOT.resolve("verify/tools/vm").toString(), "--release", release));
+        command.addAll(arguments);
+        Path log = Path.of("target", name + "-" + release + ".log");
+        Process machine = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            assertEquals(0, machine.waitFor(), () -> "see " + log.toAbsolutePath());
+        } finally {
+            machine.destroy();
+        }
+    }
+
+    /** Copies the libraries into one folder: each folder that the machine sees costs it a moment. */
+    private static String classPath(Path libraries) throws IOException {
+        var path = new StringJoiner(File.pathSeparator);
+        String given = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+        for (String entry :
+                Stream.of(given.split(File.pathSeparator)).distinct().toList()) {
+            Path file = Path.of(entry);
+            if (Files.isDirectory(file)) {
+                path.add(file.toAbsolutePath().toString());
+            } else if (Files.exists(file)) {
+                path.add(Files.copy(file, libraries.resolve(file.getFileName())).toString());
+            }
+        }
+        return path.toString();
+    }
+}

@@ -1,0 +1,266 @@
+package io.quorumlb.node.core;
+
+import static io.quorumlb.node.core.ClusterFixture.N1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.IpPrefix;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.network.SharedLinkCheck;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.network.state.InterfaceAddress;
+import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.network.state.SharedLinkView;
+import io.quorumlb.node.core.query.LinkCheck;
+import io.quorumlb.node.core.query.StateFindings;
+import io.quorumlb.node.core.query.VipCheck;
+import io.quorumlb.node.core.report.NodeHealthEvaluator;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
+import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.FindingCode;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+
+/** Tests how a node with one shared link decides its tc filters, and what it reports with and without BIRD. */
+class SharedLinkTest {
+    private static final Attachment LAN = new Attachment("qlbs-lan", "eth0", true);
+    private static final IpAddress HOST = IpAddress.parse("192.0.2.11");
+    private static final IpAddress ROUTER = IpAddress.parse("192.0.2.1");
+    private static final IpAddress GATEWAY = IpAddress.parse("192.0.2.251");
+    private static final IpAddress MEMBER = IpAddress.parse("192.0.2.21");
+    private static final IpAddress VIP = IpAddress.parse("192.0.2.50");
+    private static final IpAddress SECOND = IpAddress.parse("192.0.2.51");
+    private static final IpAddress ROUTED = IpAddress.parse("198.51.100.7");
+
+    private final FakeLog log = new FakeLog();
+    private final FakeSwitch ovs = new FakeSwitch(List.of(LAN.port()));
+    private MonotonicTime now = new MonotonicTime(7_000_000_000L);
+    private NodeDriver node = driver(1, false);
+
+    private NodeDriver driver(long incarnation, boolean bgp) {
+        SortedMap<IpFamily, IpAddress> nextHops = new TreeMap<>(bgp ? Map.of(IpFamily.IPV4, ROUTER) : Map.of());
+        var settings = new NodeSettings(
+                        "lb",
+                        N1,
+                        new TreeSet<>(Set.of(N1)),
+                        incarnation,
+                        LAN,
+                        nextHops,
+                        new TreeMap<>(Map.of("lan", LAN)))
+                .withBgp(bgp);
+        var driver = new NodeDriver(settings, ovs, log, now);
+        SortedMap<IpAddress, MacAddress> neighbours =
+                new TreeMap<>(Map.of(MEMBER, ClusterFixture.mac(1), ROUTER, ClusterFixture.ROUTER_MAC));
+        neighbours.forEach((address, mac) -> driver.stations.put(address, List.of(mac)));
+        driver.network = new NetworkView(
+                        new TreeMap<>(
+                                Map.of("eth0", new InterfaceAddress(HOST, MacAddress.parse("02:00:00:00:00:11")))),
+                        new TreeMap<>(Map.of("eth0", neighbours)))
+                .withSharedLinks(
+                        new TreeMap<>(Map.of("eth0", new SharedLinkView(new TreeSet<>(), true, "", "", set(HOST)))));
+        return driver;
+    }
+
+    private static SortedSet<IpAddress> set(IpAddress... addresses) {
+        return new TreeSet<>(List.of(addresses));
+    }
+
+    private void serve() {
+        log.operator(new Command.SetFeatureLevel(2));
+        log.operator(new Command.CreateSegment(new Segment(
+                0, "lan", IpPrefix.parse("192.0.2.0/24"), new TreeMap<NodeId, IpAddress>(Map.of(N1, GATEWAY)))));
+        log.operator(new Command.CreatePool(TestObjects.pool(0, "web", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)
+                .withForwarding(Forwarding.SOURCE_NAT)));
+        log.operator(new Command.CreateMember(
+                "web", "lan", new Member(0, 0, 0, "m1", new MemberKey(MEMBER, 8080), 1, AdminState.ENABLED)));
+        log.operator(listener(VIP));
+        log.elect(N1);
+        until(() -> service(VIP).state() == ServiceHealth.State.SERVING);
+    }
+
+    private static Command listener(IpAddress vip) {
+        String name = "vip-" + vip.toString().replace('.', '-');
+        return new Command.CreateListener("web", TestObjects.listener(0, name, vip, Protocol.TCP, 80, 0));
+    }
+
+    private void until(BooleanSupplier condition) {
+        MonotonicTime limit = now.plus(Duration.ofSeconds(15));
+        do {
+            assertFalse(now.reached(limit), () -> node.report().toString());
+            now = now.plus(Duration.ofMillis(20));
+            node.step(now);
+        } while (node.state().cluster().model().listeners().isEmpty() || !condition.getAsBoolean());
+    }
+
+    private void run(int seconds) {
+        MonotonicTime end = now.plus(Duration.ofSeconds(seconds));
+        while (!now.reached(end)) {
+            now = now.plus(Duration.ofMillis(20));
+            node.step(now);
+        }
+    }
+
+    private ServiceHealth service(IpAddress vip) {
+        return ServiceHealthEvaluator.of(node.state(), now).stream()
+                .filter(service -> service.listener().vip().equals(vip))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private SortedSet<IpAddress> redirected() {
+        return Objects.requireNonNull(node.network.sharedLinks().get("eth0")).redirected();
+    }
+
+    private List<FindingCode> findings() {
+        return StateFindings.of(node.state(), now).stream()
+                .map(DoctorFinding::code)
+                .toList();
+    }
+
+    private void setHostAddresses(IpAddress... addresses) {
+        node.sharedLink("eth0", link -> new SharedLinkView(link.redirected(), true, "", "", set(addresses)));
+    }
+
+    @Test
+    void nodeWithoutBirdServesAnOwnedVipAndCallsNoAnnouncer() {
+        serve();
+        run(2);
+        assertEquals(set(VIP, GATEWAY), redirected());
+        assertTrue(node.state().ready());
+        assertTrue(NodeHealthEvaluator.of(node.state(), now).getFirst().serving());
+        assertEquals(List.of(), findings());
+        assertEquals(List.of(), node.wanted(NodeEffect.Announce.class));
+        assertEquals(List.of(), node.wanted(NodeEffect.Withdraw.class));
+        assertEquals(List.of(), node.wanted(NodeEffect.JoinGroups.class));
+
+        node.forget();
+        run(3);
+        assertEquals(List.of(), node.wanted(NodeEffect.RedirectAddresses.class));
+    }
+
+    @Test
+    void vipCountsOnlyAfterItsFilterIsReadBackAndTheRequestIsRepeated() {
+        serve();
+        node.forget();
+        node.muted.add(NodeEffect.RedirectAddresses.class);
+        log.operator(listener(SECOND));
+        run(3);
+        assertFalse(node.report().announces(SECOND));
+        assertTrue(node.report().announces(VIP));
+        assertEquals(ServiceHealth.State.DOWN, service(SECOND).state());
+        assertEquals(1, SharedLinkCheck.of(node.state()).getFirst().missing());
+        assertEquals(3, node.wanted(NodeEffect.RedirectAddresses.class).size());
+
+        node.muted.clear();
+        until(() -> service(SECOND).state() == ServiceHealth.State.SERVING);
+    }
+
+    @Test
+    void addressThatTheHostGainsIsReleasedAndReported() {
+        serve();
+        setHostAddresses(HOST, VIP);
+        until(() -> !node.state().ready());
+        assertEquals(set(GATEWAY), redirected());
+        assertTrue(findings().contains(FindingCode.ADDRESS_ON_HOST));
+        assertEquals(1, node.said("but this host has it on an interface").size());
+
+        setHostAddresses(HOST, GATEWAY);
+        until(() -> redirected().equals(set(VIP)));
+        run(1);
+        assertTrue(node.state().notReadyReason().startsWith(GATEWAY + " is a VIP, gateway or source address"));
+        assertEquals(set(), node.report().gateways().servedGateways());
+
+        setHostAddresses(HOST);
+        until(() -> service(VIP).state() == ServiceHealth.State.SERVING);
+    }
+
+    @Test
+    void flushedFiltersAreReportedAndRestoredWithoutALeader() {
+        serve();
+        log.loseLeader();
+        node.muted.add(NodeEffect.RedirectAddresses.class);
+        node.sharedLink("eth0", _ -> new SharedLinkView(set(), false, "the filters are missing", "", set(HOST)));
+        until(() -> !node.state().ready());
+        assertTrue(findings().contains(FindingCode.SHARED_LINK_BROKEN));
+        assertEquals(
+                "shared interface eth0 is not connected to the switch: the filters are missing",
+                node.state().notReadyReason());
+
+        node.muted.clear();
+        until(() -> node.state().ready());
+        assertEquals(set(VIP, GATEWAY), redirected());
+        assertEquals(1, node.said("are in place again").size());
+    }
+
+    @Test
+    void restartedControllerRemovesNoFilterBeforeItHasCaughtUp() {
+        serve();
+        log.loseLeader();
+        node = driver(2, false);
+        node.sharedLink("eth0", _ -> new SharedLinkView(set(VIP, SECOND, GATEWAY), true, "", "", set(HOST)));
+        run(3);
+        assertEquals(List.of(), node.wanted(NodeEffect.RedirectAddresses.class));
+
+        log.elect(N1);
+        until(() -> redirected().equals(set(VIP, GATEWAY)));
+    }
+
+    @Test
+    void birdGetsOnlyTheVipsOutsideSegments() {
+        node = driver(2, true);
+        serve();
+        assertTrue(VipCheck.unannounceable(node.state(), log.state().model(), ROUTED)
+                .isEmpty());
+        log.operator(listener(ROUTED));
+        until(() ->
+                node.report().announces(ROUTED) && node.state().announcement().exportsRoutes());
+        assertEquals(set(VIP, GATEWAY, ROUTED), redirected());
+        node.wanted(NodeEffect.Announce.class).forEach(announce -> assertEquals(set(ROUTED), announce.vips()));
+    }
+
+    @Test
+    void vipThatNoNodeCanAnnounceIsRejectedOrElseReported() {
+        serve();
+        var after = StateMachine.apply(log.state(), listener(ROUTED)).state().model();
+        String rejection = LinkCheck.conflict(node.state(), after).orElseThrow().message();
+        assertTrue(rejection.contains("no node runs BIRD") && rejection.contains("192.0.2.0/24"), rejection);
+        assertTrue(VipCheck.unannounceable(node.state(), after, SECOND).isEmpty());
+
+        log.operator(listener(ROUTED));
+        run(2);
+        assertTrue(findings().contains(FindingCode.VIP_NEEDS_BGP));
+        assertEquals(ServiceHealth.State.DOWN, service(ROUTED).state());
+        assertTrue(
+                service(ROUTED).reasons().getFirst().contains("runs without BGP"),
+                service(ROUTED).reasons().toString());
+        assertEquals(ServiceHealth.State.SERVING, service(VIP).state());
+        assertEquals(set(VIP, GATEWAY), redirected());
+    }
+}
