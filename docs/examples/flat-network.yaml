@@ -7,7 +7,7 @@ segments:
   sourceAddresses: [n1=192.0.2.241]  # optional: more source ports for n1
 pools:
 # Source NAT: the members need no change, and see a node's address instead of the client's.
-- name: shop
+- name: blog
   forwarding: source_nat
   monitor: {type: http, path: /health}
 # Direct server return: the members see the client's address. They need the VIP on lo and the listener's port.
@@ -24,15 +24,15 @@ pools:
   port: 5432
   monitor: {type: http, port: 8008, path: /replica}
 members:
-- {name: shop1, pool: shop, segment: lan, address: 192.0.2.21:8080}
-- {name: shop2, pool: shop, segment: lan, address: 198.51.100.22:8080}   # behind the router
+- {name: blog1, pool: blog, segment: lan, address: 192.0.2.21:8080}
+- {name: blog2, pool: blog, segment: lan, address: 198.51.100.22:8080}   # behind the router
 - {name: video1, pool: video, segment: lan, address: 192.0.2.31:443}
 - {name: video2, pool: video, segment: lan, address: 192.0.2.32:443}
 - {name: db1, pool: db-primary, segment: lan, address: 192.0.2.41:5432}
 - {name: db2, pool: db-primary, segment: lan, address: 192.0.2.42:5432}
 listeners:
 # These VIPs lie inside the segment, so one node answers ARP for each.
-- {name: shop, vip: 192.0.2.50, port: 80, pool: shop, connectionRate: 2000}
+- {name: blog, vip: 192.0.2.50, port: 80, pool: blog, connectionRate: 2000}
 - {name: video, vip: 192.0.2.51, port: 443, pool: video}
 - {name: db-write, vip: 192.0.2.52, port: 5432, pool: db-primary}
 - {name: db-read, vip: 192.0.2.52, port: 5433, pool: db-replicas}

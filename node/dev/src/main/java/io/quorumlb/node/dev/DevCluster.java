@@ -1,6 +1,7 @@
 package io.quorumlb.node.dev;
 
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.state.NodeState;
@@ -74,6 +75,11 @@ final class DevCluster implements AutoCloseable {
             cluster.close();
             throw new IOException(e.getCause() instanceof IOException known ? known.getMessage() : e.toString(), e);
         }
+    }
+
+    /** Returns true if a node serves requests and accepts every feature of this version. */
+    static boolean isReady(NodeState state) {
+        return state.ready() && state.cluster().featureLevel() == FeatureLevel.known();
     }
 
     /** Waits until every node meets the condition. Returns false on timeout. */

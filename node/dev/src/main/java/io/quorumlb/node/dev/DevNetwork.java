@@ -141,10 +141,11 @@ final class DevNetwork {
         return Optional.ofNullable(interfaces.get(attachment.interfaceName())).orElseThrow();
     }
 
+    /** Returns the members on the segment's link, and its routers. */
     private SortedMap<IpAddress, MacAddress> members(Segment segment) {
         SortedMap<IpAddress, MacAddress> found = new TreeMap<>();
         for (Member member : model.members().values()) {
-            if (member.segmentId() == segment.id()) {
+            if (member.segmentId() == segment.id() && segment.contains(member.key().address())) {
                 IpAddress address = member.key().address();
                 // A static MAC address takes precedence.
                 member.staticMac().ifPresent(mac -> found.put(address, mac));
@@ -153,6 +154,7 @@ final class DevNetwork {
                         _ -> new MacAddress(MEMBER_MACS + Integer.toUnsignedLong(Arrays.hashCode(address.bytes()))));
             }
         }
+        segment.networks().forEach(network -> network.router().ifPresent(router -> found.putIfAbsent(router, ROUTER)));
         return found;
     }
 
@@ -160,7 +162,8 @@ final class DevNetwork {
         SortedSet<IpAddress> addresses = new TreeSet<>();
         for (Segment.Network network : segment.networks()) {
             SortedSet<IpAddress> taken = new TreeSet<>(members.keySet());
-            taken.addAll(network.gateways().values());
+            taken.addAll(segment.allSources());
+            taken.addAll(model.ownedVips().keySet());
             addresses.add(freeAddress(network.prefix(), taken));
         }
         if (addresses.stream().noneMatch(IpAddress::routable)) {

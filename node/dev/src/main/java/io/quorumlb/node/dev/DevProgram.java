@@ -22,7 +22,7 @@ public final class DevProgram implements DevMode {
         try (DevCluster cluster = DevCluster.start(ports)) {
             Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "dev-end"));
             var wait = new StartupWait(out, NOTICE_INTERVAL);
-            wait.until("the nodes", () -> cluster.await(NodeState::ready, Duration.ofSeconds(1)));
+            wait.until("the nodes", () -> cluster.await(DevCluster::isReady, Duration.ofSeconds(1)));
             if (options.example()) {
                 ExampleManifest.apply(ports.api(1), wait);
             }

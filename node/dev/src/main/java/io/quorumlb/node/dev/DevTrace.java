@@ -69,10 +69,11 @@ final class DevTrace {
     }
 
     private static Packet packet(SwitchIntent intent, Tuple tuple) {
-        MacAddress local = intent.uplink().mac();
+        SwitchIntent.Port port = intent.portOf(tuple.destination());
+        MacAddress local = port.mac();
         MacAddress router = intent.nextHop(tuple.source().family()).orElse(local);
         Packet packet = Packet.ip(
-                intent.uplink().number(), router, local, tuple.source(), tuple.destination(), tuple.protocol());
+                port.number(), router, local, tuple.source(), tuple.destination(), tuple.protocol());
         return switch (tuple.protocol()) {
             case Tuple.TCP ->
                 packet.with(Field.TCP_SRC, tuple.sourcePort()).with(Field.TCP_DST, tuple.destinationPort());

@@ -6,7 +6,10 @@ import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.IpAddress;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -28,12 +31,21 @@ final class LoopbackSegment {
         return StateMachine.apply(state.revision() == 0 ? with(state) : state, command);
     }
 
+    /** Source NAT and the probes of direct pools need an address of each node. */
+    private static SortedMap<NodeId, IpAddress> gateways() {
+        SortedMap<NodeId, IpAddress> gateways = new TreeMap<>();
+        for (int number = 1; number <= DevPorts.NODES; number++) {
+            gateways.put(new NodeId("n" + number), IpAddress.parse("127.255.254." + number));
+        }
+        return gateways;
+    }
+
     private static ClusterState with(ClusterState state) {
         Model model = state.model();
         return model.segments().containsKey(ID)
                 ? state
                 : state.withModel(model.next(
-                        model.segments().with(ID, new Segment(ID, NAME, NETWORK, new TreeMap<>())),
+                        model.segments().with(ID, new Segment(ID, NAME, NETWORK, gateways())),
                         model.pools(),
                         model.members(),
                         model.listeners(),

@@ -29,17 +29,23 @@ import io.quorumlb.proto.v1.HealRequest;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.ListServicesRequest;
+import io.quorumlb.proto.v1.ListVipsRequest;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.TracePacketRequest;
 import io.quorumlb.proto.v1.TracedPacket;
+import io.quorumlb.proto.v1.Vip;
+import io.quorumlb.proto.v1.VipState;
 import io.quorumlb.proto.v1.WaitForGenerationRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -49,6 +55,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a dev cluster through its gRPC API. */
 @Tag("slow")
@@ -63,7 +71,7 @@ class DevClusterTest {
     @BeforeAll
     void start() throws Exception {
         cluster = DevCluster.start(ports);
-        assertTrue(cluster.await(NodeState::ready, PATIENCE));
+        assertTrue(cluster.await(DevCluster::isReady, PATIENCE));
         ExampleManifest.apply(ports.api(1), new StartupWait(System.out, PATIENCE));
     }
 
@@ -225,6 +233,44 @@ class DevClusterTest {
                         .setPool("web")
                         .setMember("be2")
                         .build()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.60.0.50, 80, wiki", "10.60.0.51, 443, media"})
+    void everySwitchForwardsToBothMembersOfAnOwnedVip(String vip, int port, String pool) {
+        Set<String> reached = new TreeSet<>();
+        for (int source = 1_000; source < 1_016; source++) {
+            var request = TracePacketRequest.newBuilder()
+                    .setPacket(TracedPacket.newBuilder()
+                            .setProtocol(6)
+                            .setSourceAddress("10.60.0.99")
+                            .setSourcePort(source)
+                            .setDestinationAddress(vip)
+                            .setDestinationPort(port))
+                    .build();
+            var response = at(1, (api, _) -> api.tracePacket(request));
+            assertEquals(List.of(), response.getDisagreementsList());
+            response.getTracesList().stream()
+                    .filter(trace -> trace.getFound().hasPort())
+                    .forEach(trace -> reached.add(trace.getMember()));
+        }
+        assertEquals(Set.of(pool + 1, pool + 2), reached);
+    }
+
+    @Test
+    void ownedVipMovesWhenItsOwnerFails() {
+        eventually("the VIP is answered", () -> wikiVip(1).getState() == VipState.VIP_STATE_ANSWERED);
+        String owner = wikiVip(1).getOwner();
+        int other = Integer.parseInt(owner.substring(1)) % DevPorts.NODES + 1;
+        fail(other, FaultKind.FAULT_KIND_NODE, owner);
+        eventually("another node answers", () -> {
+            Vip vip = wikiVip(other);
+            return vip.getState() == VipState.VIP_STATE_ANSWERED && !vip.getOwner().equals(owner);
+        });
+    }
+
+    private Vip wikiVip(int node) {
+        return at(node, (api, _) -> api.listVips(ListVipsRequest.getDefaultInstance())).getVips(0);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.query;
 
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
@@ -58,11 +59,23 @@ final class KnownHosts {
         if (own != null && own.shared()) {
             return Optional.of(state.settings().self());
         }
-        return Optional.empty();
+        return state.gossip().peers().entrySet().stream()
+                .filter(peer -> report(peer.getValue())
+                        .flatMap(report -> Stream.ofNullable(report.links().get(segment)))
+                        .anyMatch(NodeLink::shared))
+                .map(Map.Entry::getKey)
+                .findFirst();
     }
 
     private static Stream<MacAddress> nodeMacs(NodeState state) {
-        return interfaces(state).map(InterfaceAddress::mac);
+        Stream<NodeLink> reported = state.gossip().peers().values().stream()
+                .flatMap(KnownHosts::report)
+                .flatMap(report -> report.links().values().stream());
+        Stream<NodeLink> committed =
+                state.cluster().nodeMacs().values().stream().flatMap(links -> links.values().stream());
+        return Stream.concat(
+                interfaces(state).map(InterfaceAddress::mac),
+                Stream.concat(reported, committed).map(NodeLink::mac));
     }
 
     private static Stream<InterfaceAddress> interfaces(NodeState state) {
