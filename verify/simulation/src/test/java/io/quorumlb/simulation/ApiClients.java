@@ -92,7 +92,7 @@ final class ApiClients {
                 boolean attached = state.model()
                         .segments()
                         .find(member.segmentId())
-                        .filter(segment -> SimTopology.SEGMENTS.contains(segment.name()))
+                        .filter(segment -> world.topology.segments().contains(segment.name()))
                         .isPresent();
                 if (!attached) {
                     call(OverrideGuardsRequest.newBuilder().setPool(pool.name()).build());

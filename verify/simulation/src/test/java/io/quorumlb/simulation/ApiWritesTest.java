@@ -60,7 +60,7 @@ class ApiWritesTest {
     @Test
     void listenerOfAnEmptyPoolCanBeCreatedAgain() {
         SortedSet<String> succeeded = new TreeSet<>();
-        requireInvariants(worlds(1, 1), (world, operators) -> {
+        requireInvariants(worlds(1, 1).map(settings -> settings.on(NetworkPlan.DEDICATED_NAT)), (world, operators) -> {
             var clients = new ApiClients(world, operators, succeeded::add);
             var pool = new RequestObjects(world, new SeededRandom(1))
                     .pool("empty").toBuilder().clearFollow().clearPort();

@@ -121,13 +121,15 @@ final class ConvergenceCheck {
             return Optional.of("reports " + view.summary());
         }
         boolean withdraws = latest.empty(pool) && world.settings.whenEmpty() instanceof EmptyPolicy.Withdraw;
-        if (withdraws
+        boolean bgp = node.state().settings().bgp();
+        if (bgp
+                && withdraws
                 && latest.model().listeners().size() == 1
                 && latest.model().loadBalancers().isEmpty()
                 && node.announced()) {
             return Optional.of("announces its VIP although the pool is empty");
         }
-        if (!withdraws && !node.announced()) {
+        if (bgp && !withdraws && !node.announced()) {
             return Optional.of("is not announced: "
                     + ReportBuilder.report(node.state(), node.now()).notAnnouncedReason());
         }

@@ -3,6 +3,7 @@ package io.quorumlb.simulation;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -10,6 +11,7 @@ import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.packet.ArpFrame;
+import io.quorumlb.ovs.packet.VipClaim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -33,13 +35,21 @@ final class GatewayChecks {
                     .formatted(node.id, index, node.indexWhenWoken()));
         }
         for (AddressFrame frame : send.frames()) {
+            if (frame instanceof VipClaim claim) {
+                if (!ownsVip(node, index, claim.vip())) {
+                    throw broken(
+                            "%s sends %s for a VIP that it does not own at index %d".formatted(node.id, claim, index));
+                }
+                continue;
+            }
             if (!(frame instanceof ArpFrame arp) || !arp.sender().equals(arp.target())) {
                 throw broken("%s advertises a gateway with %s".formatted(node.id, frame));
             }
             String name = segmentAt(send.port());
-            boolean owns = canon.at(index).model().segment(name).stream()
-                    .anyMatch(segment ->
-                            canon.at(index).gatewaysOf(segment, node.id).contains(arp.sender()));
+            boolean owns = ownsVip(node, index, arp.sender())
+                    || canon.at(index).model().segment(name).stream()
+                            .anyMatch(segment ->
+                                    canon.at(index).gatewaysOf(segment, node.id).contains(arp.sender()));
             if (!owns || !arp.senderMac().equals(SimTopology.ownMac(node.id, name))) {
                 throw broken("%s advertises in segment %s: %s, which the Raft log assigns to another node at index %d"
                         .formatted(node.id, name, arp, index));
@@ -47,15 +57,17 @@ final class GatewayChecks {
         }
     }
 
+    private boolean ownsVip(SimNode node, long index, IpAddress vip) {
+        VipOwner owner = canon.at(index).vipOwners().get(vip);
+        return owner != null && owner.node().equals(node.id);
+    }
+
     private static InvariantViolation broken(String message) {
         return new InvariantViolation(Invariant.GATEWAYS_FOLLOW_THE_LOG, message);
     }
 
     private static String segmentAt(int port) {
-        return SimTopology.SEGMENTS.stream()
-                .filter(name -> SimTopology.port(name) == port)
-                .findFirst()
-                .orElseThrow(() -> broken("no segment is at port " + port));
+        return SimTopology.networkAt(port).orElseThrow(() -> broken("no segment is at port " + port));
     }
 
     /** Returns what is not as it must be once everybody is well: each address answered by its home and nobody else. */
@@ -64,7 +76,7 @@ final class GatewayChecks {
         latest.movedGateways().forEach((gateway, owner) -> gaps.add("%s is at %s".formatted(gateway, owner)));
         for (SimNode node : nodes) {
             for (Segment segment : latest.model().segments().values()) {
-                if (!SimTopology.SEGMENTS.contains(segment.name())) {
+                if (!node.state().settings().segments().containsKey(segment.name())) {
                     // No node is attached to it.
                     continue;
                 }
@@ -82,7 +94,7 @@ final class GatewayChecks {
     private static SortedSet<IpAddress> answered(SimNode node, Segment segment, List<SimNode> nodes) {
         SortedSet<IpAddress> answered = new TreeSet<>();
         for (NodeId home : nodes.stream().map(other -> other.id).toList()) {
-            segment.gateways(home).stream()
+            segment.sourcesOf(home).stream()
                     .filter(address -> node.ovs.flows().stream()
                             .anyMatch(flow -> flow.key().priority() == ANSWER_PRIORITY
                                     && is(flow.key().match(), Field.IN_PORT, SimTopology.port(segment.name()))

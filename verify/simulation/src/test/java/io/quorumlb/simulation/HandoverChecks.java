@@ -6,6 +6,7 @@ import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import java.util.Collection;
@@ -48,14 +49,20 @@ final class HandoverChecks {
         SortedMap<Integer, Long> now = generations(node.ovs.flows());
         for (int i = 0; i < before.fates().size(); i++) {
             PacketCorpus.Fate fate = before.fates().get(i);
-            Optional<PacketCorpus.Destination> was = before.older().get(i);
-            Optional<PacketCorpus.Destination> is = node.ovs.corpus.older(fate.client());
-            boolean sameSet = fate.set() == node.ovs.corpus.fate(fate.client()).set();
-            if (was.isPresent()
-                    && is.isPresent()
-                    && sameSet
+            Optional<PacketCorpus.Destination> was = before.older().get(i).member();
+            Optional<PacketCorpus.Destination> is = before.older().get(i).now().get();
+            PacketCorpus.Fate next = node.ovs.corpus.fate(fate.client());
+            // A change of mode breaks connections.
+            boolean comparable = was.isPresent()
+                    && fate.set() == next.set()
                     && fate.set() < SwitchChecks.FAIL_OPEN
-                    && !is.get().sameMember(was.get())) {
+                    && is.or(next::member)
+                            .map(PacketCorpus.Destination::mode)
+                            .equals(was.map(PacketCorpus.Destination::mode));
+            // Source NAT ends a connection by dropping its packets, the other modes by sending them elsewhere.
+            if (comparable
+                    && is.map(member -> !member.sameMember(was.get()))
+                            .orElse(was.get().mode() == Forwarding.SOURCE_NAT)) {
                 int pool = fate.set();
                 long from = before.generations().getOrDefault(pool, 0L);
                 long to = now.getOrDefault(pool, 0L);
@@ -69,7 +76,7 @@ final class HandoverChecks {
                     throw new InvariantViolation(
                             Invariant.OLDER_CONNECTIONS_STAY,
                             "client %d on %s had a connection to %s, which goes to %s between generations %d and %d of pool %d"
-                                    .formatted(fate.client(), node.id, was.get(), is.get(), from, to, pool));
+                                    .formatted(fate.client(), node.id, was.get(), is, from, to, pool));
                 }
             }
         }

@@ -46,7 +46,8 @@ class InjectedDefectTest {
     private static final Ipv4Address OTHER_VIP = Ipv4Address.parse("10.99.0.77");
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
-    private final World world = new World(WorldSettings.drawn(1, 3), PlantedBug.NOTHING, Transcript.none());
+    private final World world =
+            new World(WorldSettings.drawn(1, 3).on(NetworkPlan.DEDICATED_NAT), PlantedBug.NOTHING, Transcript.none());
     private final Operators operators = new Operators(world, new SeededRandom(1));
 
     @ParameterizedTest
@@ -124,13 +125,13 @@ class InjectedDefectTest {
 
     private void setUp() {
         world.nodes().forEach(SimNode::start);
-        SimTopology.configuration(world.settings).forEach(this::write);
+        world.topology.configuration().forEach(this::write);
         Pool web = world.checks.canon.latest().model().pools().firstEntry().getValue();
         write(new Command.CreatePool(web.withId(0).withName("other").withMinEligible(1)));
-        var key = new MemberKey(SimTopology.key(1).address(), 9090);
+        var key = new MemberKey(world.topology.key(1).address(), 9090);
         write(new Command.CreateMember(
-                "other", SimTopology.segmentOf(1), new Member(0, 0, 0, "one", key, 1, AdminState.ENABLED)));
-        write(new Command.CreateListener("other", SimTopology.listener("other", OTHER_VIP)));
+                "other", world.topology.segmentOf(1), new Member(0, 0, 0, "one", key, 1, AdminState.ENABLED)));
+        write(new Command.CreateListener("other", world.topology.listener("other", OTHER_VIP)));
         until("both serve", () -> services().equals(List.of(ServiceHealth.State.SERVING, ServiceHealth.State.SERVING)));
         world.run(Duration.ofSeconds(5));
     }

@@ -65,7 +65,8 @@ final class InvariantChecker {
 
     /** Nodes that could serve may leave, but not all. */
     void service() {
-        boolean allLeft = world.nodes().stream().noneMatch(SimNode::announced);
+        boolean allLeft =
+                !world.settings.network().ownedVip() && world.nodes().stream().noneMatch(SimNode::announced);
         boolean withdrawn = world.settings.whenEmpty() instanceof EmptyPolicy.Withdraw
                 && !canon.latest().emptySince().isEmpty();
         if (withdrawn) {

@@ -49,6 +49,7 @@ final class Operators {
 
     private final World world;
     private final SeededRandom dice;
+    private final ForwardingChanges forwarding;
     private final List<Acknowledged> acknowledged = new ArrayList<>();
     private boolean busy = true;
     private long overridesAgainAt;
@@ -57,6 +58,7 @@ final class Operators {
     Operators(World world, SeededRandom dice) {
         this.world = world;
         this.dice = dice;
+        this.forwarding = new ForwardingChanges(world, new SeededRandom(world.settings.seed()).fork("forwarding"));
     }
 
     /** Writes something every few seconds until {@link #rest()}. */
@@ -65,7 +67,7 @@ final class Operators {
             if (busy) {
                 SimNode node = dice.pick(world.nodes());
                 if (node.acting()) {
-                    write(node, drawn(), _ -> {});
+                    write(node, forwarding.next().orElseGet(this::drawn), _ -> {});
                 }
                 work();
             }
@@ -91,7 +93,7 @@ final class Operators {
                 .presentMembersOf(world.checks.canon.latest().history().firstKey());
         int host = (int) dice.between(1, WorldSettings.HOSTS_MAX);
         if (members.isEmpty() || dice.percent(15)) {
-            return SimTopology.createMember(host, (int) dice.between(1, 3));
+            return world.topology.createMember(host, (int) dice.between(1, 3));
         }
         Member member = dice.pick(members);
         return switch (dice.below(12)) {

@@ -1,6 +1,6 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
@@ -13,6 +13,7 @@ import io.quorumlb.simulated.ovs.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The client packets that the checks send through the switches. */
 final class PacketCorpus {
@@ -31,37 +32,73 @@ final class PacketCorpus {
      */
     record Fate(int client, int set, int slot, boolean changesHands, Optional<Destination> member) {}
 
-    /** Where a packet leaves to. */
-    record Destination(IpAddress address, int port, MacAddress mac) {
+    /** The member to which a packet leaves, the next hop's MAC address, and the mode that its headers show. */
+    record Destination(IpAddress address, int port, MacAddress mac, Forwarding mode) {
+        /**
+         * Returns the destination of a request; empty if it leaves to no member.
+         *
+         * @param request the packet as it arrived
+         */
+        static Optional<Destination> of(World world, Packet request, Verdict.Departure departure) {
+            Packet packet = departure.packet();
+            MacAddress mac = packet.destinationMac();
+            if (SimTopology.networkAt(departure.port()).isEmpty()) {
+                return Optional.empty();
+            }
+            if (packet.destination().equals(request.destination())) {
+                return Optional.of(SimTopology.host(mac))
+                        .filter(host -> host != 0)
+                        .map(host -> new Destination(
+                                world.topology.key(host).address(), packet.destinationPort(), mac, Forwarding.DIRECT));
+            }
+            Forwarding mode = packet.source().equals(request.source()) ? Forwarding.NAT : Forwarding.SOURCE_NAT;
+            return Optional.of(new Destination(packet.destination(), packet.destinationPort(), mac, mode));
+        }
+
         boolean sameMember(Destination other) {
             return address.equals(other.address) && port == other.port;
         }
     }
 
-    private final SimSwitch ovs;
+    /**
+     * A connection that exists before a change of the switch.
+     *
+     * @param member where its packets went then
+     * @param now finds where they go now
+     */
+    record Established(Optional<Destination> member, Supplier<Optional<Destination>> now) {}
+
+    private final World world;
+    private final SimNode node;
     private final List<Packet> packets = new ArrayList<>();
 
-    PacketCorpus(NodeId node, SimSwitch ovs) {
-        this.ovs = ovs;
+    PacketCorpus(World world, SimNode node) {
+        this.world = world;
+        this.node = node;
+        SimTopology topology = world.topology;
         for (int client = 0; client < SIZE; client++) {
-            packets.add(packet(node, client));
+            packets.add(topology.syn(
+                    node.id,
+                    new Ipv4Address(0x0a63_0000 + client * 7919 % 65_536),
+                    1024 + client * 104_729 % 60_000,
+                    topology.vip(),
+                    topology.vipPort()));
         }
     }
 
-    private static Packet packet(NodeId node, int client) {
-        return Packet.tcp(
-                SimTopology.port(SimTopology.UPLINK),
-                SimTopology.ROUTER_MAC,
-                SimTopology.ownMac(node, SimTopology.UPLINK),
-                new Ipv4Address(0x0a63_0000 + client * 7919 % 65_536),
-                1024 + client * 104_729 % 60_000,
-                SimTopology.VIP,
-                SimTopology.VIP_PORT);
+    /** Opens a client's connection. */
+    SimConnection connect(int client) {
+        return new SimConnection(world, node, packets.get(client));
+    }
+
+    /** Returns the rates of the meters that a client's SYN passes. */
+    List<Integer> rateLimits(int client) {
+        return node.ovs.meterRates(node.ovs.trace(packets.get(client)));
     }
 
     /** Returns where a client's packet goes now. */
     Fate fate(int client) {
-        Verdict verdict = ovs.trace(packets.get(client));
+        Verdict verdict = node.ovs.trace(packets.get(client));
         int set = -1;
         int slot = -1;
         boolean changesHands = false;
@@ -72,19 +109,24 @@ final class PacketCorpus {
                 slot = exact(key, Field.REG1);
             }
         }
-        return new Fate(
-                client,
-                set,
-                slot,
-                changesHands,
-                verdict instanceof Verdict.Sent sent ? Optional.of(destination(sent)) : Optional.empty());
+        return new Fate(client, set, slot, changesHands, destination(client, verdict));
     }
 
-    /** Returns where the client's connection goes if it is older than all that the switch remembers; empty if it is dropped. */
-    Optional<Destination> older(int client) {
-        return ovs.trace(packets.get(client).established()) instanceof Verdict.Sent sent
-                ? Optional.of(destination(sent))
-                : Optional.empty();
+    /**
+     * Returns a connection of a client. With source NAT the switch has tracked it from its SYN on; in the other modes it
+     * is older than all that the switch tracks.
+     */
+    Established establish(Fate fate) {
+        Packet packet = packets.get(fate.client());
+        Supplier<Optional<Destination>> now = () -> destination(fate.client(), node.ovs.trace(packet.established()));
+        if (fate.member()
+                .filter(member -> member.mode() == Forwarding.SOURCE_NAT)
+                .isPresent()) {
+            SimConnection connection = connect(fate.client());
+            var _ = connection.reply();
+            now = () -> connection.request().flatMap(departure -> Destination.of(world, packet, departure));
+        }
+        return new Established(now.get(), now);
     }
 
     private static int exact(FlowKey key, Field field) {
@@ -95,8 +137,9 @@ final class PacketCorpus {
                 .orElse(-1);
     }
 
-    private static Destination destination(Verdict.Sent sent) {
-        Packet packet = sent.first().packet();
-        return new Destination(packet.destination(), packet.destinationPort(), packet.destinationMac());
+    private Optional<Destination> destination(int client, Verdict verdict) {
+        return verdict instanceof Verdict.Sent sent
+                ? Destination.of(world, packets.get(client), sent.first())
+                : Optional.empty();
     }
 }

@@ -2,6 +2,8 @@ package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.wire.GuardCodec;
 import io.quorumlb.consensus.wire.MonitorCodec;
+import io.quorumlb.consensus.wire.WireEnums;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.proto.v1.Affinity;
 import io.quorumlb.proto.v1.EmptyPolicy;
 import io.quorumlb.proto.v1.Gateway;
@@ -15,6 +17,7 @@ import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.PoolGuards;
+import io.quorumlb.proto.v1.ProbeAddress;
 import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.Segment;
 import java.util.List;
@@ -64,6 +67,12 @@ final class RequestObjects {
                         .setAddress("10.%d.1.%d".formatted(network, 250 - SimTopology.number(node.id))));
             }
         }
+        if (dice.percent(30)) {
+            segment.setRouter("10.%d.1.1".formatted(network));
+        }
+        if (segment.getGatewaysCount() > 0 && dice.percent(30)) {
+            segment.addSourceAddresses(segment.getGateways(0).toBuilder().setAddress("10.%d.1.200".formatted(network)));
+        }
         return segment.build();
     }
 
@@ -75,6 +84,7 @@ final class RequestObjects {
                 .setMonitor(monitor())
                 .setGuards(guards())
                 .setMinEligible(1 + dice.below(2))
+                .setForwarding(WireEnums.FORWARDING.toWire(forwarding(name)))
                 .putAllLabels(labels());
         if (dice.percent(20)) {
             pool.setFollow(dice.percent(50) ? SimTopology.POOL : dice.pick(POOLS))
@@ -83,9 +93,20 @@ final class RequestObjects {
         return pool.build();
     }
 
+    /** The permanent pool keeps to the modes of the world. The others mostly get one that its links allow. */
+    private Forwarding forwarding(String pool) {
+        return dice.pick(
+                pool.equals(SimTopology.POOL) || dice.percent(60)
+                        ? world.settings.network().modes()
+                        : List.of(Forwarding.values()));
+    }
+
     /** The timing stays that of the world, by which {@link ProbeOracle} counts. */
     HealthMonitor monitor() {
         var monitor = MonitorCodec.toWire(world.settings.monitor()).toBuilder();
+        if (dice.percent(20)) {
+            monitor.setAddress(any(ProbeAddress.values()));
+        }
         return switch (dice.below(3)) {
             case 0 -> monitor.setPath("/health" + dice.below(3)).build();
             case 1 -> monitor.setPort(7000 + dice.below(2)).build();
@@ -112,8 +133,8 @@ final class RequestObjects {
         var member = Member.newBuilder()
                 .setPool(pool)
                 .setName(SimTopology.hostName(host))
-                .setSegment(SimTopology.segmentOf(host))
-                .setAddress(SimTopology.key(host).address() + ":" + (8081 + dice.below(3)))
+                .setSegment(world.topology.segmentOf(host))
+                .setAddress(world.topology.key(host).address() + ":" + (SimTopology.MEMBER_PORT + dice.below(4)))
                 .setWeight(dice.below(5))
                 .putAllLabels(labels());
         if (dice.percent(5)) {
@@ -125,7 +146,7 @@ final class RequestObjects {
     LoadBalancer loadBalancer(String name) {
         return LoadBalancer.newBuilder()
                 .setName(name)
-                .setVip("10.99.0." + (30 + LOAD_BALANCERS.indexOf(name)))
+                .setVip(world.topology.vip(20 + LOAD_BALANCERS.indexOf(name)).toString())
                 .setState(any(LoadBalancerState.values()))
                 .putAllLabels(labels())
                 .build();
@@ -138,14 +159,18 @@ final class RequestObjects {
                 .setHash(any(HashFields.values()))
                 .putAllLabels(labels());
         if (dice.percent(20)) {
+            listener.setMaxNewConnectionsPerSecond(100 << dice.below(3));
+        }
+        String usualVip = world.topology.vip(10).toString();
+        if (dice.percent(20)) {
             listener.setLoadBalancer(dice.pick(LOAD_BALANCERS));
         } else {
             listener.setVip(dice.pick(List.of(
-                    "10.99.0.20",
-                    "10.99.0.20",
-                    "10.99.0.20",
+                    usualVip,
+                    usualVip,
+                    usualVip,
                     "10.99.0.21",
-                    SimTopology.VIP.toString(),
+                    world.topology.vip().toString(),
                     "fd00:99::20")));
         }
         listener.setProtocol(dice.percent(70) ? Protocol.PROTOCOL_TCP : Protocol.PROTOCOL_UDP);
@@ -154,6 +179,7 @@ final class RequestObjects {
             case 1 -> listener.setAllPorts(true);
             case 2 -> listener.setPort(440).setPortLast(450);
             case 3 -> listener.setPort(443).setMemberPort(8443);
+            case 4, 5 -> listener.setPort(443).setMemberPort(443);
             default -> listener.setPort(443);
         }
         if (listener.getProtocol() == Protocol.PROTOCOL_UDP && dice.percent(50)) {

@@ -54,12 +54,13 @@ final class SimBird {
 
     /** Returns true if the router has a route to the VIP through this node, with or without a prepended AS path. */
     boolean advertises(IpAddress vip) {
-        return sessionFaults == 0 && routes.contains(vip);
+        return node.state().settings().bgp() && sessionFaults == 0 && routes.contains(vip);
     }
 
     /** Adds BIRD's exports to a network poll, as a real node does; returns any other event unchanged. */
     NodeEvent withExports(NodeEvent event) {
-        if (!(event instanceof NodeEvent.NetworkRead(var view))) {
+        if (!(event instanceof NodeEvent.NetworkRead(var view))
+                || !node.state().settings().bgp()) {
             return event;
         }
         boolean established = sessionFaults == 0;

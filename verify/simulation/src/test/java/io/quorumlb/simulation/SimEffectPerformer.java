@@ -14,6 +14,7 @@ import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.network.state.SharedLinkView;
 import io.quorumlb.node.core.report.state.CommittedDigest;
 import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -45,20 +46,22 @@ final class SimEffectPerformer {
         this.dice = dice;
     }
 
-    static NodeSettings settings(WorldSettings settings, NodeId self, long incarnation, int featureLevel) {
+    static NodeSettings settings(World world, NodeId self, long incarnation, int featureLevel) {
+        SimTopology topology = world.topology;
+        List<NodeId> nodes = SimTopology.nodes(world.settings.nodes());
         SortedMap<String, Attachment> segments = new TreeMap<>();
-        SimTopology.SEGMENTS.forEach(name -> segments.put(name, new Attachment("x-" + name, name)));
+        topology.segments().forEach(name -> segments.put(name, topology.attachment(name)));
         SortedMap<NodeId, Ipv4Address> addresses = new TreeMap<>();
-        SimTopology.nodes(settings.nodes())
-                .forEach(node -> addresses.put(node, Ipv4Address.parse("10.40.0." + (addresses.size() + 1))));
+        nodes.forEach(node -> addresses.put(node, topology.clusterAddress(node)));
         return new NodeSettings(
                         "sim",
                         self,
-                        new TreeSet<>(SimTopology.nodes(settings.nodes())),
+                        new TreeSet<>(nodes),
                         incarnation,
-                        new Attachment("x-" + SimTopology.UPLINK, SimTopology.UPLINK),
-                        new TreeMap<>(Map.of(IpFamily.IPV4, SimTopology.ROUTER)),
+                        topology.attachment(topology.uplink()),
+                        new TreeMap<>(Map.of(IpFamily.IPV4, topology.router())),
                         segments)
+                .withBgp(!world.settings.network().ownedVip())
                 .withMembership(ClusterMembership.configured(addresses))
                 // The first release says nothing of its folder.
                 .withDisk(featureLevel == 0 ? "" : "folder of " + self)
@@ -101,7 +104,11 @@ final class SimEffectPerformer {
             case NodeEffect.ProbePeerPath look -> lookAtPath(look);
             case NodeEffect.ReadNetwork _ -> later(dice.millis(1, 5), new NodeEvent.NetworkRead(network()));
             case NodeEffect.ResolveNeighbours(var questions) -> ask(questions);
-            case NodeEffect.CorrectNeighbour _, NodeEffect.JoinGroups _, NodeEffect.RedirectAddresses _ -> {
+            case NodeEffect.RedirectAddresses(String _, var addresses) -> {
+                node.ovs.redirect(addresses);
+                later(dice.millis(1, 5), new NodeEvent.NetworkRead(network()));
+            }
+            case NodeEffect.CorrectNeighbour _, NodeEffect.JoinGroups _ -> {
                 // The model's kernel knows everybody at once, and its network speaks IPv4.
             }
             case NodeEffect.Announce(var vips) -> announce(!vips.isEmpty());
@@ -125,7 +132,14 @@ final class SimEffectPerformer {
 
     private void probe(ProbeTarget target) {
         int host = SimTopology.host(target.key().ipv4().orElseThrow());
-        var vips = new SimVipProbe(world, node, target, world.hosts.mac(host));
+        // A host also accepts frames for a static MAC address that an operator has given it.
+        MacAddress mac = node.state().cluster().model().members().values().stream()
+                .filter(member -> !member.retired()
+                        && member.key().address().equals(target.key().address()))
+                .flatMap(member -> member.staticMac().stream())
+                .findFirst()
+                .orElse(world.hosts.mac(host));
+        var vips = new SimVipProbe(world, node, target, mac);
         if (!target.vips().isEmpty() && !vips.isReflected()) {
             later(
                     target.timeout(),
@@ -133,7 +147,7 @@ final class SimEffectPerformer {
             return;
         }
         boolean carried = target.vips().isEmpty()
-                ? node.ovs.carriesOwnTraffic(SimTopology.segmentOf(host))
+                ? node.ovs.carriesOwnTraffic(world.topology.segmentOf(host))
                 : vips.reachesMember();
         MemberHosts.Answer found =
                 carried ? world.hosts.probe(node.id, host, target.monitor()) : MemberHosts.timeout(target.monitor());
@@ -160,9 +174,13 @@ final class SimEffectPerformer {
 
     private void lookAtPath(NodeEffect.ProbePeerPath look) {
         SimNode other = world.node(look.node());
-        boolean answers = SimTopology.SEGMENTS.stream()
-                .filter(segment -> SimTopology.own(other.id, segment).equals(look.target()))
-                .anyMatch(segment -> node.ovs.carriesOwnTraffic(segment) && other.ovs.carriesOwnTraffic(segment));
+        boolean carried = look.echo()
+                .map(echo -> world.lan.echoes(look, echo))
+                .orElseGet(() -> world.topology.segments().stream()
+                        .filter(segment -> SimTopology.own(other.id, segment).equals(look.target()))
+                        .anyMatch(segment ->
+                                node.ovs.carriesOwnTraffic(segment) && other.ovs.carriesOwnTraffic(segment)));
+        boolean answers = carried && world.lan.connected(node.id, other.id) && world.lan.connected(other.id, node.id);
         later(answers ? dice.millis(1, 5) : LOOK_TIMEOUT, new NodeEvent.PeerPathProbed(look.node(), answers));
     }
 
@@ -204,24 +222,25 @@ final class SimEffectPerformer {
     private NetworkView network() {
         SortedMap<String, InterfaceAddress> interfaces = new TreeMap<>();
         SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours = new TreeMap<>();
-        for (String network : List.of(SimTopology.UPLINK, "p2", "p3")) {
-            interfaces.put(
-                    network,
-                    new InterfaceAddress(SimTopology.own(node.id, network), SimTopology.ownMac(node.id, network)));
-            neighbours.put(network, new TreeMap<>());
-        }
-        var router = new TreeMap<IpAddress, MacAddress>();
-        router.put(SimTopology.ROUTER, SimTopology.ROUTER_MAC);
-        neighbours.put(SimTopology.UPLINK, router);
-        for (String segment : SimTopology.SEGMENTS) {
-            var known = new TreeMap<IpAddress, MacAddress>();
+        SortedMap<String, SharedLinkView> shared = new TreeMap<>();
+        SimTopology topology = world.topology;
+        for (String network : topology.networks()) {
+            var own = new InterfaceAddress(SimTopology.own(node.id, network), SimTopology.ownMac(node.id, network));
+            interfaces.put(network, own);
+            SortedMap<IpAddress, MacAddress> known = new TreeMap<>();
+            if (network.equals(topology.uplink())) {
+                known.put(topology.router(), SimTopology.ROUTER_MAC);
+            }
             for (int host = 1; host <= WorldSettings.HOSTS_MAX; host++) {
-                if (SimTopology.segmentOf(host).equals(segment)) {
-                    known.put(SimTopology.key(host).ipv4().orElseThrow(), world.hosts.mac(host));
+                if (topology.segmentOf(host).equals(network) && !topology.isRouted(host)) {
+                    known.put(topology.key(host).address(), world.hosts.mac(host));
                 }
             }
-            neighbours.put(segment, known);
+            neighbours.put(network, known);
+            if (topology.attachment(network).shared()) {
+                shared.put(network, new SharedLinkView(node.ovs.redirected(), true, "", "", own.addresses()));
+            }
         }
-        return new NetworkView(interfaces, neighbours);
+        return new NetworkView(interfaces, neighbours).withSharedLinks(shared);
     }
 }

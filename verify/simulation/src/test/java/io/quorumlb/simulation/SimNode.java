@@ -64,7 +64,7 @@ final class SimNode {
 
     private NodeState initial(long incarnation) {
         int said = world.mischief.said(featureLevel);
-        return NodeState.initial(SimEffectPerformer.settings(world.settings, id, incarnation, said), now());
+        return NodeState.initial(SimEffectPerformer.settings(world, id, incarnation, said), now());
     }
 
     /** Returns what the version that the node runs knows of the log. */

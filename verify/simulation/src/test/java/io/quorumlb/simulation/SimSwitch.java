@@ -1,5 +1,6 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.flow.Action;
@@ -9,6 +10,7 @@ import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.install.CookieOwner;
@@ -27,6 +29,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -37,8 +40,9 @@ final class SimSwitch {
 
     private static final Duration NOTICE = Duration.ofMillis(1);
 
-    private static final int FOREIGN_TABLE = 60;
+    private static final int FOREIGN_TABLE = 160;
     private static final long FOREIGN_COOKIE = 0xf00dL;
+    private static final Verdict NOT_REDIRECTED = new Verdict.Dropped(0, Verdict.Cause.NO_SWITCH, List.of());
 
     /** Packets to send through it. */
     final PacketCorpus corpus;
@@ -48,6 +52,7 @@ final class SimSwitch {
     private final SeededRandom dice;
     private final SimulatedSwitch model;
     private final List<Flow> foreign = new ArrayList<>();
+    private SortedSet<IpAddress> redirected = new TreeSet<>();
     private Duration slowness = Duration.ZERO;
     private int cuts;
     private int stops;
@@ -64,10 +69,10 @@ final class SimSwitch {
         this.world = world;
         this.node = node;
         this.dice = dice;
-        this.corpus = new PacketCorpus(node.id, this);
+        this.corpus = new PacketCorpus(world, node);
         this.model = new SimulatedSwitch(
                 new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
-                SimTopology.ports(node.id).values());
+                world.topology.ports(node.id).values());
     }
 
     /** Reads the switch after a while; the answer comes after another. */
@@ -148,6 +153,7 @@ final class SimSwitch {
             for (AddressFrame frame : send.frames()) {
                 try {
                     model.packetOut(send.port(), frame.bytes());
+                    world.lan.send(node, send.port(), frame);
                 } catch (DatapathException _) {
                     // Sent again later.
                 }
@@ -196,11 +202,39 @@ final class SimSwitch {
     }
 
     Verdict trace(Packet packet) {
-        return model.trace(packet);
+        return reaches(packet) ? model.trace(packet) : NOT_REDIRECTED;
     }
 
     Verdict trace(Packet packet, SimulatedConntrack memory) {
-        return model.trace(packet, memory);
+        return reaches(packet) ? model.trace(packet, memory) : NOT_REDIRECTED;
+    }
+
+    /** Receives a frame, which may make the switch learn a flow. */
+    void receive(Packet packet) {
+        long version = model.version();
+        if (forwards() && reaches(packet)) {
+            var _ = model.forward(packet);
+        }
+        if (model.version() != version) {
+            tell(new NodeEvent.FlowsModified());
+        }
+    }
+
+    /** On a shared link the switch receives only the frames that the host's tc filters redirect. */
+    private boolean reaches(Packet packet) {
+        return !world.settings.network().flat()
+                || packet.inPort() == SimVipProbe.PORT.number()
+                || redirected.contains(packet.destination())
+                || redirected.contains(packet.address(Field.ARP_TPA));
+    }
+
+    /** Returns the addresses of the tc filters, which outlive both the controller and the switch. */
+    SortedSet<IpAddress> redirected() {
+        return redirected;
+    }
+
+    void redirect(SortedSet<IpAddress> addresses) {
+        redirected = addresses;
     }
 
     /** Returns true if the switch is neither stopped nor frozen. */
@@ -208,15 +242,26 @@ final class SimSwitch {
         return stops == 0 && freezes == 0;
     }
 
-    /** Returns true if the node's probes to the segment leave and come back. */
+    /** Returns the rates of the meters on a packet's path. */
+    List<Integer> meterRates(Verdict verdict) {
+        return verdict.path().stream()
+                .flatMap(key -> model.meters(key).stream())
+                .map(Meter::rate)
+                .toList();
+    }
+
+    /** Returns true if the node's probes to the segment leave and come back. On a shared link they bypass the switch. */
     boolean carriesOwnTraffic(String segment) {
-        if (stops > 0 || freezes > 0) {
+        if (world.settings.network().flat()) {
+            return true;
+        }
+        if (!forwards()) {
             return false;
         }
         if (ownTrafficVersion != model.version()) {
             ownTrafficVersion = model.version();
             ownTraffic.clear();
-            SimTopology.SEGMENTS.stream().filter(this::passes).forEach(ownTraffic::add);
+            world.topology.segments().stream().filter(this::passes).forEach(ownTraffic::add);
         }
         return ownTraffic.contains(segment);
     }
@@ -226,9 +271,10 @@ final class SimSwitch {
         int internal = SimTopology.internal(segment);
         var mac = SimTopology.ownMac(node.id, segment);
         var own = SimTopology.own(node.id, segment);
-        var there = SimTopology.key(SimTopology.hostIn(segment)).ipv4().orElseThrow();
-        Packet out = Packet.tcp(internal, mac, world.hosts.mac(SimTopology.hostIn(segment)), own, 40_000, there, 8080);
-        Packet back = Packet.tcp(port, world.hosts.mac(SimTopology.hostIn(segment)), mac, there, 8080, own, 40_000);
+        var there = world.topology.key(world.topology.hostIn(segment)).ipv4().orElseThrow();
+        Packet out =
+                Packet.tcp(internal, mac, world.hosts.mac(world.topology.hostIn(segment)), own, 40_000, there, 8080);
+        Packet back = Packet.tcp(port, world.hosts.mac(world.topology.hostIn(segment)), mac, there, 8080, own, 40_000);
         return leavesBy(out, port) && leavesBy(back, internal);
     }
 

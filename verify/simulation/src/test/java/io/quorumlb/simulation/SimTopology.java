@@ -9,8 +9,7 @@ import io.quorumlb.consensus.model.ListenerBuilder;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectMeta;
-import io.quorumlb.consensus.model.PoolBuilder;
-import io.quorumlb.consensus.model.PoolGuards;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.MemberKey;
@@ -21,28 +20,47 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.SwitchPort;
+import io.quorumlb.simulated.ovs.Packet;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
-/** The names and addresses of the simulated cluster: segments p2 and p3, hosts in both, pool web and one listener. */
+/**
+ * The names and addresses of a simulated cluster with the pool web and one listener. With dedicated links there are an
+ * uplink and the segments p2 and p3. On a flat network p2 is the only link, and the hosts share it with the switches.
+ */
 final class SimTopology {
     static final String POOL = "web";
-    static final Ipv4Address VIP = Ipv4Address.parse("10.99.0.10");
-    static final int VIP_PORT = 80;
-    static final Ipv4Address ROUTER = Ipv4Address.parse("10.10.0.1");
+    static final String LISTENER = "web-http";
     static final MacAddress ROUTER_MAC = MacAddress.parse("02:00:00:00:aa:01");
-    static final List<String> SEGMENTS = List.of("p2", "p3");
-    static final String UPLINK = "uplink";
+    static final int MEMBER_PORT = 8080;
 
+    private static final int SYN = 0x02;
+    private static final String UPLINK = "uplink";
     private static final List<String> NETWORKS = List.of(UPLINK, "p2", "p3");
-    private static final int MEMBER_PORT = 8080;
-    private static final List<MemberKey> KEYS = keys();
 
-    private SimTopology() {}
+    private final WorldSettings settings;
+    private final NetworkPlan plan;
+    private final List<String> segments;
+    private final List<MemberKey> keys;
+    private final Ipv4Address vip;
+
+    SimTopology(WorldSettings settings) {
+        this.settings = settings;
+        this.plan = settings.network();
+        this.segments = plan.flat() ? List.of("p2") : List.of("p2", "p3");
+        this.keys = IntStream.rangeClosed(1, WorldSettings.HOSTS_MAX)
+                .mapToObj(host ->
+                        new MemberKey(address(isRouted(host) ? "p3" : segmentOf(host), 100 + host), MEMBER_PORT))
+                .toList();
+        this.vip = vip(0);
+    }
 
     static List<NodeId> nodes(int count) {
         List<NodeId> nodes = new ArrayList<>();
@@ -60,20 +78,56 @@ final class SimTopology {
         return "be" + host;
     }
 
-    static String segmentOf(int host) {
-        return SEGMENTS.get(host % SEGMENTS.size());
+    /** Returns the segments to which the nodes are attached. */
+    List<String> segments() {
+        return segments;
     }
 
-    static MemberKey key(int host) {
-        return KEYS.get(host - 1);
+    /** Returns the network towards the clients. */
+    String uplink() {
+        return plan.flat() ? segments.getFirst() : UPLINK;
     }
 
-    private static List<MemberKey> keys() {
-        List<MemberKey> keys = new ArrayList<>();
-        for (int host = 1; host <= WorldSettings.HOSTS_MAX; host++) {
-            keys.add(new MemberKey(address(segmentOf(host), 100 + host), MEMBER_PORT));
-        }
-        return Collections.unmodifiableList(keys);
+    /** Returns the uplink and the segments, each once. */
+    List<String> networks() {
+        return plan.flat() ? segments : NETWORKS;
+    }
+
+    Attachment attachment(String network) {
+        return new Attachment("x-" + network, network, plan.flat());
+    }
+
+    /** Returns the router on the uplink. */
+    Ipv4Address router() {
+        return address(uplink(), 1);
+    }
+
+    /** Returns the VIP of the listener. */
+    Ipv4Address vip() {
+        return vip;
+    }
+
+    /** Returns one of the addresses that are free for VIPs, all announced in the same way. */
+    Ipv4Address vip(int index) {
+        return plan.ownedVip() ? address(uplink(), 50 + index) : Ipv4Address.parse("10.99.0." + (10 + index));
+    }
+
+    /** Returns the listener's port. It differs from the members' unless the pool may use direct server return. */
+    int vipPort() {
+        return plan.modes().contains(Forwarding.DIRECT) ? MEMBER_PORT : 80;
+    }
+
+    String segmentOf(int host) {
+        return segments.get(host % segments.size());
+    }
+
+    /** Returns true if the host is behind the router. */
+    boolean isRouted(int host) {
+        return plan.routedHosts() && host % 2 == 1;
+    }
+
+    MemberKey key(int host) {
+        return keys.get(host - 1);
     }
 
     /** Returns the host with the address; 0 if there is none. */
@@ -82,16 +136,27 @@ final class SimTopology {
         return host >= 1 && host <= WorldSettings.HOSTS_MAX ? host : 0;
     }
 
+    /** Returns the host with the MAC address, which may be a static one; 0 if there is none. */
+    static int host(MacAddress mac) {
+        int kind = (int) (mac.value() >> 8 & 0xff);
+        return kind == 0xbe || kind == 0xcc ? (int) (mac.value() & 0xff) : 0;
+    }
+
     /** Returns the node's own address on a network. */
     static Ipv4Address own(NodeId node, String network) {
         return address(network, 10 + number(node));
+    }
+
+    /** Returns the address at which the other nodes reach a node. */
+    Ipv4Address clusterAddress(NodeId node) {
+        return plan.flat() ? own(node, uplink()) : Ipv4Address.parse("10.40.0." + number(node));
     }
 
     static MacAddress ownMac(NodeId node, String network) {
         return new MacAddress(0x0200_0000_0000L + octet(network) * 256L + number(node));
     }
 
-    private static Ipv4Address address(String network, int host) {
+    static Ipv4Address address(String network, int host) {
         return Ipv4Address.parse("10.%d.0.%d".formatted(octet(network), host));
     }
 
@@ -104,13 +169,15 @@ final class SimTopology {
         };
     }
 
-    /** Returns the ports of a node's switch: per network one towards it and one of the node's own interface. */
-    static SortedMap<String, SwitchPort> ports(NodeId node) {
+    /** Returns the ports of a node's switch: one towards each network, and an internal port on a dedicated link. */
+    SortedMap<String, SwitchPort> ports(NodeId node) {
         SortedMap<String, SwitchPort> ports = new TreeMap<>();
-        for (String network : NETWORKS) {
+        for (String network : networks()) {
             int port = port(network);
             ports.put("x-" + network, new SwitchPort(port, "x-" + network, new MacAddress(port)));
-            ports.put(network, new SwitchPort(internal(network), network, ownMac(node, network)));
+            if (!plan.flat()) {
+                ports.put(network, new SwitchPort(internal(network), network, ownMac(node, network)));
+            }
         }
         ports.put(SimVipProbe.PORT.name(), SimVipProbe.PORT);
         return ports;
@@ -121,56 +188,63 @@ final class SimTopology {
         return 1 + 2 * NETWORKS.indexOf(network);
     }
 
+    /** Returns the network that a port leads to; empty for an internal port. */
+    static Optional<String> networkAt(int port) {
+        return NETWORKS.stream().filter(network -> port(network) == port).findFirst();
+    }
+
     /** Returns the number of the port of a node's own interface on a network. */
     static int internal(String network) {
         return port(network) + 1;
     }
 
     /** Returns a host of the segment. */
-    static int hostIn(String segment) {
+    int hostIn(String segment) {
         return segmentOf(1).equals(segment) ? 1 : 2;
     }
 
-    /** Returns what an operator writes to set the site up. */
-    static List<Command> configuration(WorldSettings settings) {
+    /** Returns the SYN of a client behind the router, as it arrives at a node. */
+    Packet syn(NodeId node, Ipv4Address client, int clientPort, IpAddress to, int port) {
+        return Packet.tcp(port(uplink()), ROUTER_MAC, ownMac(node, uplink()), client, clientPort, to, port)
+                .with(Field.TCP_FLAGS, SYN);
+    }
+
+    /** Returns the commands that set the cluster up. */
+    List<Command> configuration() {
         List<Command> commands = new ArrayList<>();
-        SEGMENTS.forEach(name -> commands.add(new Command.CreateSegment(segment(name, settings))));
-        commands.add(new Command.CreatePool(PoolBuilder.builder()
-                .name(POOL)
-                .algorithm(settings.algorithm())
-                .slots(settings.slots())
-                .monitor(settings.monitor())
-                .guards(PoolGuards.DEFAULT)
-                .forwarding(Forwarding.NAT)
-                .minEligible(1)
-                .meta(ObjectMeta.NONE)
-                .build()
-                .withGuards(settings.guards())
-                .withMinEligible(settings.minEligible())));
+        segments.forEach(name -> commands.add(new Command.CreateSegment(segment(name))));
+        commands.add(new Command.CreatePool(
+                Pool.withDefaults(0, POOL, settings.algorithm(), settings.slots(), settings.monitor())
+                        .withGuards(settings.guards())
+                        .withMinEligible(settings.minEligible())
+                        .withForwarding(plan.modes().getFirst())));
         for (int host = 1; host <= settings.members(); host++) {
             commands.add(createMember(host, 1));
         }
-        commands.add(new Command.CreateListener(POOL, listener("web-http", VIP).withWhenEmpty(settings.whenEmpty())));
+        commands.add(new Command.CreateListener(
+                POOL,
+                listener(LISTENER, vip).withWhenEmpty(settings.whenEmpty()).withConnectionRate(plan.connectionRate())));
         return commands;
     }
 
-    static Command createMember(int host, int weight) {
+    Command createMember(int host, int weight) {
         return new Command.CreateMember(
                 POOL, segmentOf(host), new Member(0, 0, 0, hostName(host), key(host), weight, AdminState.ENABLED));
     }
 
-    private static Segment segment(String name, WorldSettings settings) {
-        SortedMap<NodeId, Ipv4Address> gateways = new TreeMap<>();
+    private Segment segment(String name) {
+        SortedMap<NodeId, IpAddress> gateways = new TreeMap<>();
         nodes(settings.nodes()).forEach(node -> gateways.put(node, address(name, 250 - number(node))));
-        return new Segment(0, name, new IpPrefix(address(name, 0), 24), gateways);
+        var network = new Segment.Network(new IpPrefix(address(name, 0), 24), gateways);
+        return new Segment(0, name, List.of(plan.flat() ? network.withRouter(Optional.of(router())) : network));
     }
 
-    /** Returns a listener that takes each connection for itself, and whose packets are dropped while the pool is empty. */
-    static Listener listener(String name, IpAddress vip) {
+    /** Returns a TCP listener with the default settings. */
+    Listener listener(String name, IpAddress vip) {
         return ListenerBuilder.builder()
                 .name(name)
                 .vip(vip)
-                .traffic(Traffic.port(Protocol.TCP, VIP_PORT))
+                .traffic(Traffic.port(Protocol.TCP, vipPort()))
                 .hash(HashFields.FIVE_TUPLE)
                 .affinity(Affinity.SLOT)
                 .whenEmpty(new EmptyPolicy.Drop())

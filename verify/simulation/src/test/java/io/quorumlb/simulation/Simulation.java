@@ -88,7 +88,7 @@ final class Simulation {
         for (SimNode node : world.nodes()) {
             world.scheduler.after(dice.millis(0, 400), node::start);
         }
-        configure(new ArrayDeque<>(SimTopology.configuration(world.settings)));
+        configure(new ArrayDeque<>(world.topology.configuration()));
         convergeWithin(SETUP_MAX);
         world.checks.setUp();
         watchService();
@@ -119,17 +119,17 @@ final class Simulation {
             // Whoever operators have left without a member has no connections to keep.
             return;
         }
-        var move = new VipMigrationScenario(world.nodes());
-        configure(new ArrayDeque<>(List.of(VipMigrationScenario.begin())));
+        var move = new VipMigrationScenario(world);
+        configure(new ArrayDeque<>(List.of(move.begin())));
         world.run(VIP_CHANGES);
         convergeWithin(SETUP_MAX);
         move.connect();
-        move.talk(SimTopology.VIP);
-        move.talk(VipMigrationScenario.NEXT_VIP);
+        move.talk(world.topology.vip());
+        move.talk(move.nextVip());
         // Convergence asks for the old one's packets too: from here on they are dropped.
         configure(new ArrayDeque<>(List.of(VipMigrationScenario.end())));
         world.run(VIP_CHANGES);
-        move.talk(VipMigrationScenario.NEXT_VIP);
+        move.talk(move.nextVip());
     }
 
     /** What was still under way when the faults healed may come after the first convergence. */

@@ -2,6 +2,7 @@ package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
@@ -11,9 +12,8 @@ import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.simulated.ovs.Packet;
-import io.quorumlb.simulated.ovs.Verdict;
+import io.quorumlb.simulated.ovs.SimulatedConntrack;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -101,14 +101,16 @@ final class StatusChecks {
             case SERVING ->
                 unreachable(listener)
                         .or(() -> world.nodes().stream()
-                                .filter(node -> expected(observer, node) && !node.bird.advertises(listener.vip()))
+                                .filter(node -> !isOwned(listener)
+                                        && expected(observer, node)
+                                        && !node.bird.advertises(listener.vip()))
                                 .findFirst()
                                 .map(node -> "the router has no route through " + node.id));
             case DEGRADED -> unreachable(listener);
             case DOWN ->
                 world.nodes().stream()
                         .filter(node -> observable(observer, node)
-                                && reaches(node, listener, packet -> isEligible(listener, packet)))
+                                && reaches(node, listener, member -> isEligible(listener, member)))
                         .findFirst()
                         .map(node -> "clients reach an eligible member through " + node.id);
             case IDLE -> Optional.empty();
@@ -135,39 +137,53 @@ final class StatusChecks {
     }
 
     /** Packets that an empty pool sends to any member, up or not, do not make a service reachable. */
-    private boolean isEligible(Listener listener, Packet packet) {
+    private boolean isEligible(Listener listener, PacketCorpus.Destination destination) {
         ClusterState latest = world.checks.canon.latest();
         int pool = servingPool(latest, listener);
         return !latest.empty(pool)
                 && latest.generation(pool).stream()
                         .flatMap(generation -> generation.eligible().stream())
-                        .anyMatch(member -> member.key().address().equals(packet.destination()));
+                        .anyMatch(member -> member.key().address().equals(destination.address()));
     }
 
-    private static boolean reaches(SimNode node, Listener listener, Predicate<Packet> accepted) {
+    private boolean isOwned(Listener listener) {
+        return world.checks.canon.latest().model().segmentOf(listener.vip()).isPresent();
+    }
+
+    private boolean reaches(SimNode node, Listener listener, Predicate<PacketCorpus.Destination> accepted) {
+        boolean attractsClients =
+                isOwned(listener) ? world.lan.answers(node, listener.vip()) : node.bird.advertises(listener.vip());
         // The simulated network has no IPv6.
-        if (listener.vip().family() != IpFamily.IPV4 || !node.bird.advertises(listener.vip())) {
+        if (listener.vip().family() != IpFamily.IPV4 || !attractsClients) {
             return false;
         }
-        List<Integer> memberPorts =
-                SimTopology.SEGMENTS.stream().map(SimTopology::port).toList();
         for (int client = 0; client < CLIENTS; client++) {
-            if (node.ovs.trace(packet(node, listener, client)) instanceof Verdict.Sent sent
-                    && memberPorts.contains(sent.first().port())
-                    && accepted.test(sent.first().packet())) {
+            Packet request = packet(node, listener, client);
+            SortedMap<NodeId, SimulatedConntrack> conntracks = new TreeMap<>();
+            if (world.lan
+                    .forward(node, request, id -> conntracks.computeIfAbsent(id, _ -> new SimulatedConntrack()))
+                    .flatMap(departure -> PacketCorpus.Destination.of(world, request, departure))
+                    .filter(accepted)
+                    .isPresent()) {
                 return true;
             }
         }
         return false;
     }
 
-    private static Packet packet(SimNode node, Listener listener, int client) {
-        int uplink = SimTopology.port(SimTopology.UPLINK);
-        var mac = SimTopology.ownMac(node.id, SimTopology.UPLINK);
+    private Packet packet(SimNode node, Listener listener, int client) {
         var source = new Ipv4Address(0x0a62_0001 + client * 251);
         int port = Math.max(1, listener.traffic().ports().first());
+        Packet syn = world.topology.syn(node.id, source, 20_000 + client, listener.vip(), port);
         return listener.traffic().transport().equals(Optional.of(Protocol.UDP))
-                ? Packet.udp(uplink, SimTopology.ROUTER_MAC, mac, source, 20_000 + client, listener.vip(), port)
-                : Packet.tcp(uplink, SimTopology.ROUTER_MAC, mac, source, 20_000 + client, listener.vip(), port);
+                ? Packet.udp(
+                        syn.inPort(),
+                        syn.sourceMac(),
+                        syn.destinationMac(),
+                        source,
+                        syn.sourcePort(),
+                        listener.vip(),
+                        port)
+                : syn;
     }
 }

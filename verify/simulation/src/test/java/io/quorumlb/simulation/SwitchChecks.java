@@ -1,8 +1,10 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.node.core.report.ReportBuilder;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.PoolReport;
@@ -28,6 +30,7 @@ final class SwitchChecks {
     static final int FAIL_OPEN = 0x10000;
 
     private static final int SAMPLE = 8;
+    private static final int CONNECTIONS = 4;
 
     private final World world;
     private final CommittedHistory canon;
@@ -101,7 +104,7 @@ final class SwitchChecks {
         return new Change(
                 node.ovs.owners(),
                 fates,
-                fates.stream().map(fate -> node.ovs.corpus.older(fate.client())).toList(),
+                fates.stream().map(node.ovs.corpus::establish).toList(),
                 HandoverChecks.generations(node.ovs.flows()));
     }
 
@@ -189,13 +192,13 @@ final class SwitchChecks {
      *
      * @param owners of the slots by pool
      * @param fates of packets
-     * @param older where the same clients' connections go that the switch does not remember
+     * @param older the same clients' existing connections
      * @param generations by pool
      */
     record Change(
             SortedMap<Integer, List<Integer>> owners,
             List<PacketCorpus.Fate> fates,
-            List<Optional<PacketCorpus.Destination>> older,
+            List<PacketCorpus.Established> older,
             SortedMap<Integer, Long> generations) {}
 
     private void requireUnmoved(SimNode node, Change before, PacketCorpus.Fate then) {
@@ -283,6 +286,7 @@ final class SwitchChecks {
         }
         TableMember owner =
                 committed.generation().member(owners.get(fate.slot())).orElseThrow();
+        Forwarding mode = canon.latest().model().forwardingOf(pool);
         int host = SimTopology.host(owner.key().ipv4().orElseThrow());
         var wanted = new PacketCorpus.Destination(
                 owner.key().ipv4().orElseThrow(),
@@ -292,10 +296,32 @@ final class SwitchChecks {
                                 && member.key().address().equals(owner.key().address()))
                         .flatMap(member -> member.staticMac().stream())
                         .findFirst()
-                        .orElse(world.hosts.mac(host)));
+                        .orElse(world.topology.isRouted(host) ? SimTopology.ROUTER_MAC : world.hosts.mac(host)),
+                mode);
         return fate.member().equals(Optional.of(wanted))
-                ? Optional.empty()
+                ? checkConnection(node, fate, mode)
                 : Optional.of("client %d, slot %d on %s goes to %s instead of %s"
                         .formatted(fate.client(), fate.slot(), node.id, fate.member(), wanted));
+    }
+
+    /** Checks the headers in both directions and the rate limit, for the first few clients. */
+    private Optional<String> checkConnection(SimNode node, PacketCorpus.Fate fate, Forwarding mode) {
+        if (fate.client() >= CONNECTIONS) {
+            return Optional.empty();
+        }
+        int rate = canon.latest()
+                .model()
+                .listener(SimTopology.LISTENER)
+                .map(Listener::connectionRate)
+                .orElse(0);
+        List<Integer> limits = node.ovs.corpus.rateLimits(fate.client());
+        return node.ovs
+                .corpus
+                .connect(fate.client())
+                .mismatch(mode)
+                .or(() -> limits.equals(rate == 0 ? List.of() : List.of(rate))
+                        ? Optional.empty()
+                        : Optional.of("the SYN passes meters of %s per second instead of %d".formatted(limits, rate)))
+                .map(wrong -> "client %d on %s: %s".formatted(fate.client(), node.id, wrong));
     }
 }

@@ -2,13 +2,16 @@ package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.SimulatedConntrack;
 import io.quorumlb.simulated.ovs.Verdict;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -17,32 +20,48 @@ import java.util.TreeMap;
  * connection pass through the switches of different nodes.
  */
 final class VipMigrationScenario {
-    static final Ipv4Address NEXT_VIP = Ipv4Address.parse("10.99.0.11");
 
     private static final int CLIENTS = 4;
     private static final int SYN = 0x02;
     private static final int ACK = 0x10;
 
+    private final World world;
     private final List<SimNode> nodes;
+    private final Forwarding mode;
+    /** The connections of a source NAT or direct pool, at each node that they have used. */
+    private final Map<Connection, SimConnection> pinned = new HashMap<>();
+
     private final SortedMap<NodeId, SimulatedConntrack> memories = new TreeMap<>();
     private final List<Connection> open = new ArrayList<>();
 
     /** A connection whose requests go by a node. */
     private record Connection(SimNode by, Ipv4Address vip, int client) {}
 
-    VipMigrationScenario(List<SimNode> nodes) {
-        this.nodes = nodes;
+    VipMigrationScenario(World world) {
+        this.world = world;
+        this.nodes = world.nodes();
+        this.mode = world.checks
+                .canon
+                .latest()
+                .model()
+                .pool(SimTopology.POOL)
+                .orElseThrow()
+                .forwarding();
         nodes.forEach(node -> memories.put(node.id, new SimulatedConntrack()));
     }
 
+    Ipv4Address nextVip() {
+        return world.topology.vip(1);
+    }
+
     /** Returns what adds the new VIP. */
-    static Command begin() {
-        return new Command.CreateListener(SimTopology.POOL, SimTopology.listener("web-next", NEXT_VIP));
+    Command begin() {
+        return new Command.CreateListener(SimTopology.POOL, world.topology.listener("web-next", nextVip()));
     }
 
     /** Returns what takes the old one away. */
     static Command end() {
-        return new Command.DeleteListener("web-http");
+        return new Command.DeleteListener(SimTopology.LISTENER);
     }
 
     /** Clients connect to both VIPs, by each node. */
@@ -50,7 +69,7 @@ final class VipMigrationScenario {
         int client = 0;
         for (SimNode by : nodes) {
             for (int i = 0; i < CLIENTS; i++) {
-                for (Ipv4Address vip : List.of(SimTopology.VIP, NEXT_VIP)) {
+                for (Ipv4Address vip : List.of(world.topology.vip(), nextVip())) {
                     var connection = new Connection(by, vip, client++);
                     open.add(connection);
                     talk(connection, SYN);
@@ -64,21 +83,32 @@ final class VipMigrationScenario {
     void talk(Ipv4Address vip) {
         for (Connection connection : open) {
             if (connection.vip.equals(vip)) {
-                nodes.forEach(by -> talk(new Connection(by, vip, connection.client), ACK));
+                List<SimNode> through = mode == Forwarding.SOURCE_NAT ? List.of(connection.by) : nodes;
+                through.forEach(by -> talk(new Connection(by, vip, connection.client), ACK));
             }
         }
     }
 
     private void talk(Connection connection, int flags) {
         Packet request = Packet.tcp(
-                        SimTopology.port(SimTopology.UPLINK),
+                        SimTopology.port(world.topology.uplink()),
                         SimTopology.ROUTER_MAC,
-                        SimTopology.ownMac(connection.by.id, SimTopology.UPLINK),
+                        SimTopology.ownMac(connection.by.id, world.topology.uplink()),
                         Ipv4Address.parse("10.50.0.1"),
                         30_000 + connection.client,
                         connection.vip,
-                        SimTopology.VIP_PORT)
+                        world.topology.vipPort())
                 .with(Field.TCP_FLAGS, flags);
+        if (mode != Forwarding.NAT) {
+            pinned.computeIfAbsent(
+                            connection,
+                            _ -> new SimConnection(world, connection.by, request.with(Field.TCP_FLAGS, SYN)))
+                    .mismatch(mode)
+                    .ifPresent(wrong -> {
+                        throw broken(connection, connection.by, "is wrong: " + wrong);
+                    });
+            return;
+        }
         List<Verdict.Departure> sent = new ArrayList<>(sent(connection, connection.by, request));
         Verdict.Departure toMember = sent.removeLast();
         for (SimNode other : nodes) {
@@ -95,14 +125,16 @@ final class VipMigrationScenario {
             Packet reply = Packet.tcp(
                             toMember.port(),
                             asked.destinationMac(),
-                            SimTopology.ownMac(node.id, segment(toMember.port())),
+                            SimTopology.ownMac(
+                                    node.id,
+                                    SimTopology.networkAt(toMember.port()).orElseThrow()),
                             asked.destination(),
                             asked.destinationPort(),
                             asked.source(),
                             asked.sourcePort())
                     .with(Field.TCP_FLAGS, flags | ACK);
             Packet answer = sent(connection, node, reply).getLast().packet();
-            if (!answer.source().equals(connection.vip) || answer.sourcePort() != SimTopology.VIP_PORT) {
+            if (!answer.source().equals(connection.vip) || answer.sourcePort() != world.topology.vipPort()) {
                 throw broken(connection, node, "names " + answer);
             }
         }
@@ -117,13 +149,6 @@ final class VipMigrationScenario {
 
     private SimulatedConntrack memory(SimNode node) {
         return memories.computeIfAbsent(node.id, _ -> new SimulatedConntrack());
-    }
-
-    private static String segment(int port) {
-        return SimTopology.SEGMENTS.stream()
-                .filter(name -> SimTopology.port(name) == port)
-                .findFirst()
-                .orElseThrow();
     }
 
     private static InvariantViolation broken(Connection connection, SimNode node, String what) {

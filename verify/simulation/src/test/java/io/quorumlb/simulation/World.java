@@ -21,6 +21,8 @@ final class World {
     private record Stall(long endedAt, long nanos) {}
 
     final WorldSettings settings;
+    final SimTopology topology;
+    final SimLan lan = new SimLan(this);
     final Scheduler scheduler = new Scheduler();
     final SimNetwork gossip;
     final SimNetwork logLinks;
@@ -36,6 +38,7 @@ final class World {
     World(WorldSettings settings, PlantedBug planted, Transcript transcript) {
         var dice = new SeededRandom(settings.seed());
         this.settings = settings;
+        this.topology = new SimTopology(settings);
         this.transcript = transcript;
         this.gossip = new SimNetwork(dice.fork("gossip"));
         this.logLinks = new SimNetwork(dice.fork("log links"));

@@ -37,6 +37,7 @@ import java.util.OptionalInt;
  * @param old the number of nodes that start on an earlier release and are upgraded one by one during the faults
  * @param oldLevel the feature level of that release
  * @param load the target of the writes in a run of kind {@link Kind#WRITE_LOAD}
+ * @param network the links, the announcement of the VIP and the forwarding modes
  */
 record WorldSettings(
         long seed,
@@ -55,7 +56,8 @@ record WorldSettings(
         int minEligible,
         int old,
         int oldLevel,
-        WriteLoad.Target load) {
+        WriteLoad.Target load,
+        NetworkPlan network) {
     static final int HOSTS_MAX = 8;
 
     private static final List<Kind> KINDS = kinds();
@@ -115,6 +117,7 @@ record WorldSettings(
                 (int) dice.between(1, 3),
                 (int) dice.between(1, 3),
                 HealthMonitor.fastIntervalDefault(interval));
+        int old = kind == Kind.ANYTHING && versions.percent(30) ? (int) versions.between(1, nodes) : 0;
         return new WorldSettings(
                 seed,
                 nodes,
@@ -130,9 +133,33 @@ record WorldSettings(
                 kind,
                 empty.pick(POLICIES),
                 (int) empty.between(1, 3),
-                kind == Kind.ANYTHING && versions.percent(30) ? (int) versions.between(1, nodes) : 0,
+                old,
                 versions.percent(35) ? 0 : FeatureLevel.known() - 1,
-                load.pick(List.of(WriteLoad.Target.values())));
+                load.pick(List.of(WriteLoad.Target.values())),
+                old > 0 ? NetworkPlan.DEDICATED_NAT : NetworkPlan.drawn(new SeededRandom(seed).fork("network")));
+    }
+
+    /** Returns the same world on another network. Only a plan that every feature level supports keeps the old nodes. */
+    WorldSettings on(NetworkPlan other) {
+        return new WorldSettings(
+                seed,
+                nodes,
+                members,
+                algorithm,
+                slots,
+                monitor,
+                guards,
+                tick,
+                electionMin,
+                electionMax,
+                faults,
+                kind,
+                whenEmpty,
+                minEligible,
+                other.equals(NetworkPlan.DEDICATED_NAT) ? old : 0,
+                oldLevel,
+                load,
+                other);
     }
 
     /** Returns the same world with steady writes in place of its faults, in a cluster that stays at a feature level. */
@@ -154,7 +181,8 @@ record WorldSettings(
                 minEligible,
                 featureLevel < FeatureLevel.known() ? 1 : 0,
                 featureLevel,
-                target);
+                target,
+                NetworkPlan.DEDICATED_NAT);
     }
 
     private static PoolGuards.Flapping flapping(int limit, Duration halfLife) {

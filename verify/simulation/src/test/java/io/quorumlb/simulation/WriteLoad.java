@@ -125,7 +125,7 @@ final class WriteLoad {
                 Command.setMemberAdmin(SimTopology.POOL, neighbour, even ? AdminState.ENABLED : AdminState.DRAINED);
             case MEMBERS ->
                 even
-                        ? SimTopology.createMember(WorldSettings.HOSTS_MAX, 1)
+                        ? world.topology.createMember(WorldSettings.HOSTS_MAX, 1)
                         : new Command.DeleteMember(SimTopology.POOL, SimTopology.hostName(WorldSettings.HOSTS_MAX));
             case OVERRIDES -> {
                 ClusterState state = leader().state().cluster();

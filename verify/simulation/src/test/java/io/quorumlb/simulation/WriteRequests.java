@@ -91,10 +91,10 @@ final class WriteRequests {
 
     /** Mask paths that neither link an object nor make it prunable, so they are safe for the permanent pool. */
     private static final List<String> POOL_PATHS =
-            List.of("monitor", "guards", "guards.moved_max_percent", "min_eligible", "labels.tier");
+            List.of("monitor", "guards", "guards.moved_max_percent", "min_eligible", "forwarding", "labels.tier");
 
     private static final List<String> OWN_POOL_PATHS =
-            List.of("monitor", "guards", "min_eligible", "follow,port", "labels");
+            List.of("monitor", "guards", "min_eligible", "follow,port", "forwarding", "labels");
     private static final List<String> MEMBER_PATHS = List.of("weight", "ceiling", "admin", "static_mac", "labels.tier");
 
     private final World world;
@@ -213,7 +213,10 @@ final class WriteRequests {
                 SetMemberMacRequest.newBuilder()
                         .setPool(pool)
                         .setMember(member)
-                        .setMac(dice.percent(50) ? "" : "02:00:00:00:cc:0" + dice.below(2));
+                        .setMac(
+                                dice.percent(50)
+                                        ? ""
+                                        : "02:00:00:0%d:cc:0%s".formatted(dice.below(2), member.substring(2)));
             case "HoldMember" ->
                 HoldMemberRequest.newBuilder()
                         .setPool(pool)

@@ -145,7 +145,8 @@ final class DevNetwork {
     private SortedMap<IpAddress, MacAddress> members(Segment segment) {
         SortedMap<IpAddress, MacAddress> found = new TreeMap<>();
         for (Member member : model.members().values()) {
-            if (member.segmentId() == segment.id() && segment.contains(member.key().address())) {
+            if (member.segmentId() == segment.id()
+                    && segment.contains(member.key().address())) {
                 IpAddress address = member.key().address();
                 // A static MAC address takes precedence.
                 member.staticMac().ifPresent(mac -> found.put(address, mac));

@@ -1,7 +1,6 @@
 package io.quorumlb.node.dev;
 
 import io.quorumlb.node.cli.DevMode;
-import io.quorumlb.node.core.state.NodeState;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;

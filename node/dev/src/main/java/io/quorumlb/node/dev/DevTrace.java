@@ -6,6 +6,7 @@ import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.PacketPath;
 import io.quorumlb.ovs.pipeline.PipelineTable;
+import io.quorumlb.ovs.pipeline.SourceNatFlows;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.Verdict;
@@ -27,7 +28,8 @@ final class DevTrace {
         if (!devSwitch.connected()) {
             throw new DatapathException(DatapathException.Outcome.UNREACHABLE, "the switch does not respond");
         }
-        Packet packet = packet(intent, tuple);
+        // Like a trace in Open vSwitch, the packet is not passed on to a peer.
+        Packet packet = packet(intent, tuple).with(SourceNatFlows.STAGE, SourceNatFlows.TRACED);
         var end = new AtomicReference<>(packet);
         Verdict verdict = devSwitch.trace(packet, end::set);
         boolean classified = end.get().get(Field.REG0) != 0;
@@ -72,8 +74,7 @@ final class DevTrace {
         SwitchIntent.Port port = intent.portOf(tuple.destination());
         MacAddress local = port.mac();
         MacAddress router = intent.nextHop(tuple.source().family()).orElse(local);
-        Packet packet = Packet.ip(
-                port.number(), router, local, tuple.source(), tuple.destination(), tuple.protocol());
+        Packet packet = Packet.ip(port.number(), router, local, tuple.source(), tuple.destination(), tuple.protocol());
         return switch (tuple.protocol()) {
             case Tuple.TCP ->
                 packet.with(Field.TCP_SRC, tuple.sourcePort()).with(Field.TCP_DST, tuple.destinationPort());

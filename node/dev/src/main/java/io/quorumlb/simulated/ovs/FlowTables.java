@@ -158,6 +158,15 @@ final class FlowTables {
                         : Stream.empty());
     }
 
+    List<Meter> meters(FlowKey key) {
+        return Stream.ofNullable(flows.get(key))
+                .flatMap(entry -> actions(entry.flow))
+                .flatMap(action ->
+                        action instanceof Action.ToMeter(int id) ? Stream.ofNullable(meters.get(id)) : Stream.empty())
+                .flatMap(installed -> installed.meter().stream())
+                .toList();
+    }
+
     void putMeter(Meter meter) {
         meters.put(meter.id(), new InstalledMeter(Optional.of(meter), 0, 0));
     }

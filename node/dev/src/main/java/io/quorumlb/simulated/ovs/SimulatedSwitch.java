@@ -6,6 +6,7 @@ import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.FlowMap;
 import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
@@ -332,6 +333,11 @@ public final class SimulatedSwitch implements Datapath {
     /** Returns the flows of all owners, in key order. */
     public List<Flow> flows() {
         return tables.flows();
+    }
+
+    /** Returns the meters that a flow applies. */
+    public List<Meter> meters(FlowKey key) {
+        return tables.meters(key);
     }
 
     /** Returns a number that increases with every change of the flows. */

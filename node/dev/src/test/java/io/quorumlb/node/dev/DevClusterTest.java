@@ -11,7 +11,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.node.api.NodeJsProgram;
 import io.quorumlb.node.cli.DevMode;
-import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.CreateMemberRequest;
@@ -265,12 +264,14 @@ class DevClusterTest {
         fail(other, FaultKind.FAULT_KIND_NODE, owner);
         eventually("another node answers", () -> {
             Vip vip = wikiVip(other);
-            return vip.getState() == VipState.VIP_STATE_ANSWERED && !vip.getOwner().equals(owner);
+            return vip.getState() == VipState.VIP_STATE_ANSWERED
+                    && !vip.getOwner().equals(owner);
         });
     }
 
     private Vip wikiVip(int node) {
-        return at(node, (api, _) -> api.listVips(ListVipsRequest.getDefaultInstance())).getVips(0);
+        return at(node, (api, _) -> api.listVips(ListVipsRequest.getDefaultInstance()))
+                .getVips(0);
     }
 
     @Test

@@ -1,0 +1,43 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.net.Forwarding;
+import java.util.List;
+
+/**
+ * The kind of network in a run, and the forwarding modes of its pool.
+ *
+ * @param flat true for one shared link that is both the uplink and the only segment; false for three dedicated links
+ * @param ownedVip true if the VIP lies in the segment and the nodes have no BGP; only on a flat network
+ * @param routedHosts true if every second host is behind the segment's router; only with source NAT alone
+ * @param modes the modes that operators give the pool; it starts with the first
+ * @param connectionRate the listener's initial limit on new connections per second; 0 for none
+ */
+record NetworkPlan(boolean flat, boolean ownedVip, boolean routedHosts, List<Forwarding> modes, int connectionRate) {
+    /** Dedicated links, BGP and NAT: the only plan that every feature level supports. */
+    static final NetworkPlan DEDICATED_NAT = new NetworkPlan(false, false, false, List.of(Forwarding.NAT), 0);
+
+    private static final List<List<Forwarding>> DEDICATED_MODES = List.of(
+            List.of(Forwarding.NAT, Forwarding.SOURCE_NAT, Forwarding.DIRECT),
+            List.of(Forwarding.SOURCE_NAT, Forwarding.DIRECT, Forwarding.NAT),
+            List.of(Forwarding.DIRECT, Forwarding.NAT, Forwarding.SOURCE_NAT));
+
+    private static final List<List<Forwarding>> FLAT_MODES = List.of(
+            List.of(Forwarding.SOURCE_NAT),
+            List.of(Forwarding.SOURCE_NAT, Forwarding.DIRECT),
+            List.of(Forwarding.DIRECT, Forwarding.SOURCE_NAT));
+
+    NetworkPlan {
+        modes = List.copyOf(modes);
+    }
+
+    static NetworkPlan drawn(SeededRandom dice) {
+        return dice.percent(45) ? DEDICATED_NAT : drawnWithModes(dice);
+    }
+
+    /** Returns any plan except {@link #DEDICATED_NAT}. */
+    static NetworkPlan drawnWithModes(SeededRandom dice) {
+        boolean flat = dice.percent(70);
+        List<Forwarding> modes = dice.pick(flat ? FLAT_MODES : DEDICATED_MODES);
+        return new NetworkPlan(flat, flat && dice.percent(80), modes.size() == 1, modes, dice.percent(30) ? 5_000 : 0);
+    }
+}

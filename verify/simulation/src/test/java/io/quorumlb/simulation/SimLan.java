@@ -1,0 +1,135 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.packet.AddressFrame;
+import io.quorumlb.ovs.packet.ArpFrame;
+import io.quorumlb.ovs.packet.VipClaim;
+import io.quorumlb.simulated.ovs.Packet;
+import io.quorumlb.simulated.ovs.SimulatedConntrack;
+import io.quorumlb.simulated.ovs.Verdict;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * The Ethernet links between the switches, and the ARP cache of their clients. On a flat network the nodes' own
+ * messages use the same link, so a cut of both the Raft log and gossip also stops frames between those nodes. The
+ * clients reach every node.
+ */
+final class SimLan {
+    private static final Duration DELAY = Duration.ofMillis(1);
+    private static final int HOPS_MAX = 8;
+    private static final int ECHO_REQUEST = 8;
+
+    private record Announcement(NodeId node, long at) {}
+
+    private final World world;
+    private final SortedMap<IpAddress, Announcement> announcements = new TreeMap<>();
+
+    SimLan(World world) {
+        this.world = world;
+    }
+
+    /** Returns true if frames pass from one node's switch to the other's. */
+    boolean connected(NodeId from, NodeId to) {
+        return !(world.settings.network().flat() && world.gossip.cut(from, to) && world.logLinks.cut(from, to));
+    }
+
+    /** Delivers a frame that a controller has sent out of a port. */
+    void send(SimNode from, int port, AddressFrame frame) {
+        if (frame instanceof VipClaim claim) {
+            nodeAt(port, claim.destination())
+                    .filter(to -> connected(from.id, to.id))
+                    .ifPresent(to -> world.scheduler.after(DELAY, () -> to.ovs.receive(Packet.claim(port, claim))));
+        } else if (frame instanceof ArpFrame arp
+                && arp.sender().equals(arp.target())
+                && nodeAt(port, arp.destination()).isEmpty()) {
+            announcements.put(arp.sender(), new Announcement(from.id, world.now()));
+        }
+    }
+
+    /** Returns the node in the clients' ARP cache: the one that announced the address last. */
+    Optional<SimNode> clientsSendTo(IpAddress vip) {
+        return Optional.ofNullable(announcements.get(vip)).map(last -> world.node(last.node()));
+    }
+
+    /** Returns the virtual time of the last gratuitous ARP for the address. */
+    OptionalLong lastAnnouncement(IpAddress vip) {
+        Announcement last = announcements.get(vip);
+        return last == null ? OptionalLong.empty() : OptionalLong.of(last.at());
+    }
+
+    /** Returns the nodes whose switches reply to a client's ARP request for an address on the uplink. */
+    List<SimNode> answering(IpAddress vip) {
+        return world.nodes().stream().filter(node -> answers(node, vip)).toList();
+    }
+
+    boolean answers(SimNode node, IpAddress vip) {
+        int port = SimTopology.port(world.topology.uplink());
+        return vip instanceof Ipv4Address target
+                && node.ovs.forwards()
+                && node.ovs.trace(Packet.arpRequest(port, SimTopology.ROUTER_MAC, world.topology.router(), target))
+                        instanceof Verdict.Sent sent
+                && sent.first().port() == port
+                && sent.first().packet().address(Field.ARP_SPA).equals(vip);
+    }
+
+    /** Returns true if the switch at an echo probe's MAC address replies to it. */
+    boolean echoes(NodeEffect.ProbePeerPath probe, NodeEffect.ProbePeerPath.Echo echo) {
+        int port = SimTopology.port(echo.interfaceName());
+        Packet request = Packet.icmp(port, echo.from(), echo.to(), probe.source(), probe.target(), ECHO_REQUEST);
+        return nodeAt(port, echo.to())
+                .filter(node -> node.ovs.forwards()
+                        && node.ovs.trace(request) instanceof Verdict.Sent sent
+                        && sent.first().packet().destination().equals(probe.source()))
+                .isPresent();
+    }
+
+    /**
+     * Sends a packet through a node's switch, and through the other switches to which it is passed on. Returns how it
+     * leaves the last one; empty if it is dropped.
+     *
+     * @param conntracks each node's conntrack table
+     */
+    Optional<Verdict.Departure> forward(SimNode first, Packet packet, Function<NodeId, SimulatedConntrack> conntracks) {
+        SimNode node = first;
+        Packet next = packet;
+        for (int hop = 0; hop < HOPS_MAX; hop++) {
+            if (!(node.ovs.trace(next, conntracks.apply(node.id)) instanceof Verdict.Sent sent)) {
+                return Optional.empty();
+            }
+            Verdict.Departure departure = sent.departures().getLast();
+            Optional<SimNode> peer = nodeAt(departure.port(), departure.packet().destinationMac());
+            if (peer.isEmpty()) {
+                return Optional.of(departure);
+            }
+            if (!connected(node.id, peer.get().id)) {
+                return Optional.empty();
+            }
+            node = peer.get();
+            // A departure does not keep the TCP flags.
+            next = departure
+                    .packet()
+                    .with(Field.IN_PORT, departure.port())
+                    .with(Field.TCP_FLAGS, packet.get(Field.TCP_FLAGS));
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the node with the MAC address on the network that a port leads to. */
+    Optional<SimNode> nodeAt(int port, MacAddress mac) {
+        return SimTopology.networkAt(port)
+                .flatMap(network -> world.nodes().stream()
+                        .filter(node -> SimTopology.ownMac(node.id, network).equals(mac))
+                        .findFirst());
+    }
+}
