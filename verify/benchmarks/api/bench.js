@@ -6,7 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { argumentsOf, number, USAGE } from '../../js-client/arguments.js';
-import { Cluster } from '../../js-client/cluster.js';
+import { Cluster, status } from '../../js-client/cluster.js';
 import { Figures, quantile } from './figures.js';
 import { apply, PREFIX, removeAll, siteOf } from './load.js';
 
@@ -155,21 +155,35 @@ async function listing(members) {
   figures.add(`list ${members} members, median of 5`, quantile(times, 0.5), 'ms', 1_000);
 }
 
+/** Resolves to the reason why the cluster has not settled, or to an empty string. */
+async function unsettled() {
+  try {
+    const listed = await cluster.list('ListMembers', 'members');
+    const waiting = listed.filter(({ member, slots }) => member.pool.startsWith(PREFIX) && slots === 0).length;
+    const { converged, verdict } = await cluster.call('GetClusterStatus');
+    return waiting === 0 && converged ? '' : `${waiting} members take no traffic yet; ${verdict}`;
+  } catch (error) {
+    // A node rejects reads while it is more than five seconds behind, as it can be right after a large write.
+    if (error.code === status.UNAVAILABLE) {
+      return error.message;
+    }
+    throw error;
+  }
+}
+
 /** Waits until every benchmark member is eligible and every node has verified every pool. Resolves to the seconds. */
 async function settled() {
   const begin = Date.now();
   const end = begin + SETTLE_MILLIS;
   for (;;) {
-    const listed = await cluster.list('ListMembers', 'members');
-    const waiting = listed.filter(({ member, slots }) => member.pool.startsWith(PREFIX) && slots === 0).length;
-    const { converged, verdict } = await cluster.call('GetClusterStatus');
-    if (waiting === 0 && converged) {
+    const problem = await unsettled();
+    if (!problem) {
       return (Date.now() - begin) / 1_000;
     }
     if (Date.now() > end) {
-      throw new Error(`after ${SETTLE_MILLIS / 1_000} s ${waiting} members take no traffic, cluster status: ${verdict}`);
+      throw new Error(`not settled after ${SETTLE_MILLIS / 1_000} s: ${problem}`);
     }
-    console.error(`${waiting} members take no traffic yet; ${verdict}`);
+    console.error(problem);
     await pause(5_000);
   }
 }
