@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A cluster of a released version is upgraded node by node. The last released node takes part in everything, and no entry that it
@@ -54,10 +56,12 @@ final class MixedVersionsIT {
             assertEquals(IMAGE_OLD, lab.container(OLD).image());
 
             writesThroughBoth(lab);
-            itsVoteDecides(lab);
+            compoundWritesThroughBoth(lab);
+            releasedNodeDecidesAVerdict(lab);
             lead(lab);
             writesThroughBoth(lab);
-            itsVoteDecides(lab);
+            compoundWritesThroughBoth(lab);
+            releasedNodeDecidesAVerdict(lab);
 
             NEW.forEach(node -> {
                 GetClusterStatusResponse status = lab.api(node).status();
@@ -88,13 +92,42 @@ final class MixedVersionsIT {
     }
 
     private static void writesThroughBoth(Lab lab) {
-        assertProvenByAll(lab, lab.api(OLD).drain("be2"));
+        assertVerifiedByAll(lab, lab.api(OLD).drain("be2"));
         lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.WEB_WITHOUT_BE2, WRITE);
-        assertProvenByAll(lab, lab.api(NEW.getFirst()).enable("be2"));
+        assertVerifiedByAll(lab, lab.api(NEW.getFirst()).enable("be2"));
         lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.ALL, WRITE);
     }
 
-    private static void assertProvenByAll(Lab lab, long revision) {
+    /** The new lbctl changes several fields or members in one revision, through a new node and the released one. */
+    private static void compoundWritesThroughBoth(Lab lab) {
+        for (String node : List.of(NEW.getFirst(), OLD)) {
+            lbctl(lab, node, "pool set web2 --min-eligible 2 --rise 3");
+            assertEquals("2 3", minEligibleAndRise(lab));
+            lbctl(lab, node, "pool set web2 --min-eligible 1 --rise 2");
+            assertEquals("1 2", minEligibleAndRise(lab));
+
+            lbctl(lab, node, "member drain --host 10.20.0.2 --host fd00:20::2");
+            lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.WITHOUT_BE1, WRITE);
+            lbctl(lab, node, "member enable --host 10.20.0.2 --host fd00:20::2");
+            lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.ALL, WRITE);
+        }
+    }
+
+    private static String minEligibleAndRise(Lab lab) {
+        JsonNode pool = new ObjectMapper()
+                .readTree(lbctl(lab, OLD, "pool show web2 -o json"))
+                .at("/pools/0");
+        return pool.path("minEligible").asInt(1) + " " + pool.at("/monitor/rise").asInt();
+    }
+
+    /** Runs the new lbctl against one node. */
+    private static String lbctl(Lab lab, String node, String arguments) {
+        return lab.container(NEW.getFirst())
+                .shell("lbctl --timeout 60s --endpoints https://172.30.0.1%s:7403 %s"
+                        .formatted(node.substring(1), arguments));
+    }
+
+    private static void assertVerifiedByAll(Lab lab, long revision) {
         for (String node : Lab.NODES) {
             WaitForGenerationResponse proof = lab.api(node).waitFor(revision, WRITE);
             assertTrue(proof.getProven(), proof.toString());
@@ -103,7 +136,7 @@ final class MixedVersionsIT {
     }
 
     /** With one new node frozen, a member goes down only if the released node agrees. */
-    private static void itsVoteDecides(Lab lab) {
+    private static void releasedNodeDecidesAVerdict(Lab lab) {
         String leader = lab.leader();
         String silent =
                 NEW.stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
@@ -145,12 +178,12 @@ final class MixedVersionsIT {
         assertEquals(OLD, lab.leader());
     }
 
-    private static void whileFrozen(Lab lab, String node, Runnable what) {
+    private static void whileFrozen(Lab lab, String node, Runnable action) {
         Container container = lab.container(node);
         String controller = container.run("cat", "/run/quorumlb/controller.pid").strip();
         container.run("kill", "-STOP", controller);
         try {
-            what.run();
+            action.run();
         } finally {
             container.run("kill", "-CONT", controller);
         }
