@@ -44,11 +44,19 @@ packages_done() {
     END { print at == "" ? "resolving packages" : at (unpacked ? ", " unpacked " packages unpacked" : "") (ready ? ", " ready " ready" : "") (all && unpacked ? " of " all : "") }' "$1"
 }
 
+# Prints the layout of the lab's containers, bgp or flat, or nothing if there are none.
+existing_layout() {
+  local label
+  label=$(docker inspect -f '{{index .Config.Labels "quorumlb.layout"}}' quorumlb-n1 2> /dev/null) || return 0
+  echo "${label:-bgp}"
+}
+
 # Runs Compose 2, either the Docker plugin or the copy in $STATE.
 # QUORUMLB_OVERRIDES lists more compose files in this directory, without .yaml: QUORUMLB_OVERRIDES=af-xdp make up
 compose() {
   local override
   local -a files=(-f "$LAB/compose.yaml")
+  [[ ${LAYOUT:-$(existing_layout)} != flat ]] || files=(-f "$LAB/flat.yaml")
   for override in ${QUORUMLB_OVERRIDES:-}; do
     [[ -f $LAB/$override.yaml ]] || die "QUORUMLB_OVERRIDES names '$override', but there is no $LAB/$override.yaml"
     files+=(-f "$LAB/$override.yaml")
