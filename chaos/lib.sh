@@ -36,6 +36,23 @@ target() {
   esac
 }
 
+# Succeeds if the lab has the flat layout.
+is_flat() { [[ $(docker inspect -f '{{index .Config.Labels "quorumlb.layout"}}' quorumlb-n1) == flat ]]; }
+# by_layout BGP FLAT: prints the text for the lab's layout.
+by_layout() { if is_flat; then echo "$2"; else echo "$1"; fi; }
+# listener POOL: prints the address and port of the TCP listener of pool web or web2.
+listener() { if [[ $1 == web ]]; then by_layout 10.99.0.10:80 172.30.0.50:80; else by_layout 10.99.0.11:80 172.30.0.51:8081; fi; }
+
+# host_links HOST: prints this host's ends of a container's links.
+host_links() {
+  local index
+  for index in $(docker exec "quorumlb-$1" bash -c 'cat /sys/class/net/{eth,x-}*/iflink 2> /dev/null' || true); do
+    ip -o link show | awk -F'[:@ ]+' -v wanted="$index" '$1 == wanted { print $2 }'
+  done
+}
+# set_links up|down LINK...
+set_links() { for link in "${@:2}"; do ip link set dev "$link" "$1"; done; }
+
 # seconds TEXT: sets `held` to the fault's duration and `lasting` to its description. Accepts 20, 20s or 2m; the default is 30 s.
 # shellcheck disable=SC2034 # used by the fault scripts
 seconds() {
