@@ -12,7 +12,7 @@ comma := ,
 space := $() $()
 selection = $(if $(TESTS),-Dtest='$(subst $(space),$(comma),$(TESTS))' -Dit.test='$(subst $(space),$(comma),$(TESTS))')
 BENCH := verify/benchmarks
-.PHONY: help build dev package test-package install-client test-client up down status check format docs test test-all test-long compile bench bench-maglev bench-install bench-dataplane bench-connections bench-api chaos soak
+.PHONY: help build dev package test-package install-client test-client up down status check format docs test test-all test-long compile bench bench-maglev bench-install bench-dataplane bench-connections bench-api bench-vip chaos soak
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -30,7 +30,7 @@ install-client: ## install the Java client (io.quorumlb:client and io.quorumlb:p
 	$(MAVEN) -q -Pclient -Dquick -Dmaven.test.skip=true -pl proto/client -am install
 	@echo "installed io.quorumlb:client and io.quorumlb:proto; see proto/example"
 
-up: ## start the container lab and send 200 connections to each VIP; OBSERVE=1 adds Prometheus
+up: ## start the container lab and send 200 connections to each VIP; LAYOUT=flat selects one NIC and no BGP, OBSERVE=1 adds Prometheus
 	@cluster-compose/up
 
 down: ## remove the lab's containers, networks and volumes; stop the Docker engine if make up started it
@@ -90,6 +90,9 @@ bench-connections: ## count the connections that pool changes break, beside ngin
 
 bench-api: ## measure the API of the running lab with 10,000 members
 	@$(BENCH)/bench-api
+
+bench-vip: ## measure VIP failover in the running flat lab, beside keepalived with HAProxy (as root)
+	@$(BENCH)/bench-vip
 
 chaos: ## list the faults that can be injected into the running lab
 	@for fault in $$(grep -lsE --exclude=lib.sh "^ *(announce_fault|record) " chaos/*); do sed -n "2,/^[^#]/s/^# //p" $$fault; echo; done

@@ -1,0 +1,112 @@
+"""The load balancers that bench-vip compares. Each has three hosts on the flat lab's network."""
+
+import json
+import subprocess
+import time
+from collections.abc import Callable
+from typing import Any, Protocol
+
+READY_SECONDS = 90
+
+
+def run(*command: str) -> str:
+    return subprocess.run(command, check=True, capture_output=True, text=True).stdout
+
+
+def on(host: str, *command: str) -> str:
+    return run("docker", "exec", "quorumlb-" + host, *command)
+
+
+def wait_until(description: str, condition: Callable[[], bool]) -> None:
+    deadline = time.monotonic() + READY_SECONDS
+    while not condition():
+        if time.monotonic() > deadline:
+            raise SystemExit(f"bench-vip: timed out after {READY_SECONDS} s waiting until {description}")
+        time.sleep(0.5)
+
+
+def link_of(host: str) -> str:
+    """Returns this host's end of a container's link."""
+    index = int(on(host, "cat", "/sys/class/net/eth0/iflink"))
+    return str(next(link["ifname"] for link in json.loads(run("ip", "-json", "link")) if link["ifindex"] == index))
+
+
+class Balancer(Protocol):
+    name: str
+    target: str
+
+    def prepare(self, on_leader: bool) -> str:
+        """Waits until all three hosts are ready, and returns the VIP's owner."""
+
+    def move(self, owner: str) -> None:
+        """Moves the VIP away from a healthy owner, as an operator would."""
+
+
+class Quorumlb:
+    def __init__(self, mode: str, vip: str, port: int) -> None:
+        self.name = "quorumlb, " + mode
+        self.vip = vip
+        self.target = f"{vip}:{port}"
+
+    def prepare(self, on_leader: bool) -> str:
+        wait_until("the cluster has converged", self.converged)
+        leader = self.leader()
+        owner = leader if on_leader else self.other(leader)
+        wait_until(f"{owner} owns {self.vip}", lambda: succeeds("vip", "move", self.vip, owner))
+        return owner
+
+    def move(self, owner: str) -> None:
+        on("n1", "lbctl", "vip", "move", self.vip, self.other(owner))
+
+    @staticmethod
+    def other(node: str) -> str:
+        return f"n{int(node[1]) % 3 + 1}"
+
+    @staticmethod
+    def converged() -> bool:
+        # Gateway addresses return last, ten seconds after their node has recovered.
+        return succeeds("cluster", "status") and all(
+            gateway["owner"] == gateway["node"] for segment in query("segment", "list")["segments"] for gateway in segment["gateways"])
+
+    @staticmethod
+    def leader() -> str:
+        return str(query("cluster", "status")["leader"])
+
+
+def succeeds(*arguments: str) -> bool:
+    return subprocess.run(["docker", "exec", "quorumlb-n1", "lbctl", *arguments], capture_output=True).returncode == 0
+
+
+def query(*arguments: str) -> Any:
+    return json.loads(on("n1", "lbctl", "-o", "json", *arguments))
+
+
+class Keepalived:
+    name = "keepalived with HAProxy"
+    vip = "172.30.0.60"
+    target = vip + ":80"
+    hosts = ("k1", "k2", "k3")
+
+    def start(self) -> None:
+        self.stop()
+        for host in self.hosts:
+            run("docker", "run", "--detach", "--init", "--name", "quorumlb-" + host, "--network", "quorumlb_control",
+                "--ip", "172.30.0.4" + host[1], "--cap-add", "NET_ADMIN", "--cap-add", "NET_RAW", "quorumlb/keepalived")
+            on(host, "ip", "route", "replace", "default", "via", "172.30.0.1")
+
+    def stop(self) -> None:
+        subprocess.run(["docker", "rm", "--force", *("quorumlb-" + host for host in self.hosts)], capture_output=True)
+
+    def prepare(self, on_leader: bool) -> str:
+        for host in self.hosts:
+            on(host, "bash", "-c", "[[ -e /run/keepalived.pid ]] || keepalived -f /opt/site/keepalived.conf")
+        wait_until(f"one host has {self.vip}", lambda: len(self.owners()) == 1)
+        time.sleep(5)  # a new owner repeats its gratuitous ARP after five seconds
+        return self.owners()[0]
+
+    def move(self, owner: str) -> None:
+        # A stopping keepalived advertises priority 0, so that a backup takes over without waiting. HAProxy keeps running.
+        on(owner, "bash", "-c", 'kill "$(< /run/keepalived.pid)"')
+
+    def owners(self) -> list[str]:
+        return [host for host in self.hosts if on(host, "ip", "-o", "address", "show", "to", self.vip)]
