@@ -118,7 +118,8 @@ final class FlatNetworkIT {
         host.shell("touch /run/quorumlb/ovs-vswitchd.off; kill -9 $(< /run/quorumlb/ovs-vswitchd.pid)");
         try {
             awaitNewOwner(owner);
-            lab.container("client").run("curl", "-sS", "-m", "20", "http://172.30.0.1%s:7480/healthz".formatted(owner.substring(1)));
+            lab.container("client")
+                    .run("curl", "-sS", "-m", "20", "http://172.30.0.1%s:7480/healthz".formatted(owner.substring(1)));
         } finally {
             host.run("rm", "/run/quorumlb/ovs-vswitchd.off");
         }
@@ -158,7 +159,14 @@ final class FlatNetworkIT {
         try (HeldConnections held = hold(SOURCE_NAT_VIP)) {
             others.forEach(Container::pause);
             Traffic traffic = Traffic.send(
-                    lab.container("client"), listener(SOURCE_NAT_VIP), "--rate", "20", "--seconds", "15", "--timeout", "20");
+                    lab.container("client"),
+                    listener(SOURCE_NAT_VIP),
+                    "--rate",
+                    "20",
+                    "--seconds",
+                    "15",
+                    "--timeout",
+                    "20");
             assertEquals(0, traffic.lost(), traffic.toString());
             assertKept(held);
         } finally {

@@ -117,7 +117,8 @@ final class MixedVersionsIT {
         JsonNode pool = new ObjectMapper()
                 .readTree(lbctl(lab, OLD, "pool show web2 -o json"))
                 .at("/pools/0");
-        return pool.path("minEligible").asInt(1) + " " + pool.at("/monitor/rise").asInt();
+        return pool.path("minEligible").asInt(1) + " "
+                + pool.at("/monitor/rise").asInt();
     }
 
     /** Runs the new lbctl against one node. */
