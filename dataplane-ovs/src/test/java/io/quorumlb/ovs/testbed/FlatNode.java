@@ -90,6 +90,7 @@ public final class FlatNode implements AutoCloseable {
         if (datapath == null) {
             datapath = new OvsDatapath(
                     bridge(), new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK), SwitchWatcher.none(), () -> intent);
+            DualStackLab.connected(datapath);
         }
         return datapath;
     }
