@@ -1,6 +1,7 @@
 package io.quorumlb.node.core;
 
 import static io.quorumlb.node.core.ClusterFixture.N1;
+import static io.quorumlb.node.core.ClusterFixture.N2;
 import static io.quorumlb.node.core.ClusterFixture.N3;
 import static io.quorumlb.node.core.OwnedVipCluster.LIMIT;
 import static io.quorumlb.node.core.OwnedVipCluster.OF_N1;
@@ -9,9 +10,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.PortRange;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.net.Traffic;
 import io.quorumlb.node.core.gateway.PeerPathProbe;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -22,7 +29,9 @@ import io.quorumlb.ovs.packet.VipClaim;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -81,6 +90,36 @@ class VipYieldTest {
         var expected = new VipClaim(cluster.mac(N3), cluster.mac(owner.node()), OF_N3, owner.revision());
         assertEquals(Set.of(expected), Set.copyOf(claims(OF_N3)));
         assertTrue(claims(OF_N3).size() >= 3, () -> claims(OF_N3).toString());
+    }
+
+    @Test
+    @Tag("long")
+    void manyClaimsAreLimitedToFiveHundredPerSecond() {
+        List<IpAddress> vips = IntStream.range(60, 240)
+                .mapToObj(host -> IpAddress.parse("10.30.0." + host))
+                .toList();
+        int memberPort = 10_000;
+        for (IpAddress vip : vips) {
+            var traffic = new Traffic.Ports(Protocol.TCP, new PortRange(80, 80), OptionalInt.of(memberPort++));
+            sim.log.operator(new Command.CreateListener(
+                    "app", TestObjects.listener(0, OwnedVipCluster.listener(vip), vip, traffic, 0)));
+        }
+        cluster.awaitAnswered(vips.getLast());
+        sim.log.operator(new Command.AssignVips(
+                vips.stream()
+                        .filter(vip -> !cluster.owner(vip).node().equals(N1))
+                        .map(vip -> VipAssignment.move(vip, N1))
+                        .toList(),
+                "test"));
+        sim.run(SECOND);
+        sim.node(N2).frozen = true;
+        sim.node(N3).frozen = true;
+        sim.run(SECOND);
+        sim.forget();
+        sim.run(Duration.ofMillis(3700));
+
+        // 181 VIPs at two nodes take 724 ms, which the 20 ms steps round up to 740 ms.
+        assertEquals(2 * 5, claims(OF_N1).size());
     }
 
     @Test

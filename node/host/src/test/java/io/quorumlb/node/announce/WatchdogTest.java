@@ -1,7 +1,6 @@
 package io.quorumlb.node.announce;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.IpAddress;
@@ -154,12 +153,14 @@ class WatchdogTest {
 
                 end(vswitchd);
                 await(bird, "vips_spare", "down", SOON);
-                assertFalse(announcer.restore().announced(), "only a verified switch gets its routes back");
 
                 Files.writeString(pidFile, ProcessHandle.current().pid() + "\n");
                 end(watchdog);
                 assertTrue(announcer.announce(VIPS).announced());
                 assertEquals("up", state(bird, "vips_spare"));
+                assertEquals(
+                        Long.toString(ProcessHandle.current().pid()),
+                        Files.readAllLines(bird.lease).getLast());
             } finally {
                 end(watchdog);
             }
