@@ -126,7 +126,7 @@ public final class YieldFlows {
      * ends or renews this ownership, even if no flow dump has shown it yet.
      */
     private static Action.Learn learn(IpAddress vip, long revision) {
-        int address = Arrays.hashCode(vip.bytes()) * GOLDEN_RATIO >>> Byte.SIZE;
+        int address = (Arrays.hashCode(vip.bytes()) * GOLDEN_RATIO) >>> Byte.SIZE;
         return new Action.Learn(
                 new FlowKey(PipelineTable.INGRESS.id(), YIELDED, requestFor(vip)),
                 Cookie.of(Cookie.Kind.YIELD, 0, (address + (int) revision) & OBJECT_MASK));
