@@ -2,10 +2,13 @@ package io.quorumlb.ovs.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlb.ovs.pipeline.ConnectionRatePacketsTest;
+import io.quorumlb.ovs.pipeline.DirectPacketsTest;
 import io.quorumlb.ovs.pipeline.HandoverOfUdpTest;
 import io.quorumlb.ovs.pipeline.HandoverPacketsTest;
 import io.quorumlb.ovs.pipeline.OwnedVipPacketsTest;
 import io.quorumlb.ovs.pipeline.RealPacketsTest;
+import io.quorumlb.ovs.pipeline.SegmentClientPacketsTest;
 import io.quorumlb.ovs.pipeline.SourceNatPacketsTest;
 import io.quorumlb.ovs.pipeline.SwitchLifecycleTest;
 import io.quorumlb.testing.OvsTools;
@@ -39,7 +42,7 @@ class KernelDatapathTest {
             HandoverOfUdpTest.class,
             SwitchLifecycleTest.class,
             SourceNatPacketsTest.class,
-            OwnedVipPacketsTest.class);
+            OwnedVipPacketsTest.class, DirectPacketsTest.class, ConnectionRatePacketsTest.class, SegmentClientPacketsTest.class);
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it

@@ -1,5 +1,7 @@
 package io.quorumlb.node.core.query;
 
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.node.core.install.state.RepairState;
 import io.quorumlb.node.core.leader.LeaderStepDown;
 import io.quorumlb.node.core.report.NodeProblems;
@@ -25,6 +27,10 @@ public final class StateFindings {
     /** Older flow repairs and port shortages are no longer reported. */
     private static final Duration RECENT = Duration.ofHours(1);
 
+ /** Clients that were rejected or limited earlier are no longer reported. */
+ private static final Duration RECENT_CLIENTS = Duration.ofMinutes(10);
+
+
     /** Without these limits Open vSwitch starts threads for every core and can starve other processes. */
     private static final List<String> THREAD_SETTINGS = List.of("n-handler-threads", "n-revalidator-threads");
 
@@ -44,6 +50,7 @@ public final class StateFindings {
         var findings = new StateFindings(state);
         findings.checkRepairs(now);
         findings.checkSourcePorts(now);
+ findings.checkRefusedClients(now);
         state.datapath().setup().database().ifPresent(findings::checkDatabase);
         findings.checkBgpSessions();
         LeaderStepDown.gossipQuorumLoss(state, now)
@@ -73,9 +80,10 @@ public final class StateFindings {
     }
 
     private void checkSourcePorts(MonotonicTime now) {
-        state.counters().exhaustedAt().forEach((drop, at) -> {
-            Duration ago = now.since(at);
-            if (ago.compareTo(RECENT) <= 0) {
+        state.counters().droppedAt().forEach((drop, at) -> {
+ Duration ago = now.since(at);
+ boolean exhausted = drop.cause() == DropCause.NO_SOURCE_PORT || drop.cause() == DropCause.CONNTRACK_FULL;
+ if (exhausted && ago.compareTo(RECENT) <= 0) {
                 add(
                         FindingCode.SOURCE_PORTS_EXHAUSTED,
                         "source NAT dropped %d packets, the last %d s ago: %s"
@@ -100,6 +108,21 @@ public final class StateFindings {
                 .find(drop.memberId())
                 .map(member -> "no source port is free for member %s at %s".formatted(member.name(), member.key()))
                 .orElse("no source port is free for a deleted member");
+    }
+
+    private void checkRefusedClients(MonotonicTime now) {
+        state.counters().droppedAt().forEach((drop, at) -> {
+            Pool pool = state.cluster().model().pools().get(drop.poolId());
+            if (pool == null || now.since(at).compareTo(RECENT_CLIENTS) > 0) {
+                return;
+            }
+            String counts = "%d packets, the last %d s ago".formatted(state.counters().rated(drop).total().packets(), now.since(at).toSeconds());
+            if (drop.cause() == DropCause.NAT_NEIGHBOUR && pool.forwarding() == Forwarding.NAT) {
+                add(FindingCode.NAT_NEIGHBOUR, "a host in a segment calls a VIP of nat pool %s and is rejected: %s".formatted(pool.name(), counts));
+            } else if (drop.cause() == DropCause.RATE_LIMIT) {
+                add(FindingCode.CONNECTION_RATE, "a listener of pool %s drops new connections above its limit: %s".formatted(pool.name(), counts));
+            }
+        });
     }
 
     private void checkDatabase(SwitchDatabase database) {

@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * @param later the newest sample used for rates
  * @param earlier the previous sample, at least one second older
  * @param olderActiveAt by pool, the last time at which a connection that predates a handover was active
- * @param exhaustedAt the last time at which each count of exhausted source NAT ports or entries increased
+ * @param droppedAt the last time at which each drop counter increased
  */
 public record CounterState(
         FlowCounters counters,
@@ -27,9 +27,9 @@ public record CounterState(
         Optional<Sample> later,
         Optional<Sample> earlier,
         SortedMap<Integer, MonotonicTime> olderActiveAt,
-        SortedMap<FlowCounterKey.Dropped, MonotonicTime> exhaustedAt) {
+        SortedMap<FlowCounterKey.Dropped, MonotonicTime> droppedAt) {
     public CounterState {
-        exhaustedAt = Collections.unmodifiableSortedMap(exhaustedAt);
+        droppedAt = Collections.unmodifiableSortedMap(droppedAt);
         olderActiveAt = Collections.unmodifiableSortedMap(olderActiveAt);
     }
 
@@ -61,20 +61,19 @@ public record CounterState(
                         Optional.of(new Sample(next.totals(), now)),
                         later,
                         olderActivity(next, now),
-                        exhaustion(next, now))
+                        dropActivity(next, now))
                 : new CounterState(
-                        next, Optional.of(now), later, earlier, olderActivity(next, now), exhaustion(next, now));
+                        next, Optional.of(now), later, earlier, olderActivity(next, now), dropActivity(next, now));
     }
 
     /** The first dump of a controller may show drops of any age, so only an increase counts. */
-    private SortedMap<FlowCounterKey.Dropped, MonotonicTime> exhaustion(FlowCounters next, MonotonicTime now) {
+    private SortedMap<FlowCounterKey.Dropped, MonotonicTime> dropActivity(FlowCounters next, MonotonicTime now) {
         SortedMap<FlowCounterKey.Dropped, MonotonicTime> times = new TreeMap<>();
         next.totals().forEach((counted, total) -> {
-            if (counted instanceof FlowCounterKey.Dropped drop
-                    && (drop.cause() == DropCause.NO_SOURCE_PORT || drop.cause() == DropCause.CONNTRACK_FULL)) {
+            if (counted instanceof FlowCounterKey.Dropped drop) {
                 boolean increased =
                         readAt.isPresent() && !total.equals(counters.totals().getOrDefault(drop, PacketCount.ZERO));
-                Optional.ofNullable(increased ? now : exhaustedAt.get(drop)).ifPresent(at -> times.put(drop, at));
+                Optional.ofNullable(increased ? now : droppedAt.get(drop)).ifPresent(at -> times.put(drop, at));
             }
         });
         return times;

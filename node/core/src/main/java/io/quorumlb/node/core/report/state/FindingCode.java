@@ -316,6 +316,16 @@ public enum FindingCode {
             "The bridge's `other_config:disable-in-band` is not `true`.",
             "Run 'ovs-vsctl set bridge BRIDGE other_config:disable-in-band=true'. Otherwise, once a"
                     + " controller is configured, the switch adds hidden flows that take priority over quorumlb's."),
+    NAT_NEIGHBOUR(
+            "nat-neighbour",
+            Severity.WARNING,
+            "A member, or another host in a segment, called the VIP of a `nat` pool in the last 10 minutes and was rejected.",
+            "Run 'lbctl pool set POOL --forwarding source-nat', which serves such clients but breaks the pool's open connections. Or give these clients a second VIP with a source-nat pool of the same members."),
+    CONNECTION_RATE(
+            "connection-rate",
+            Severity.WARNING,
+            "A listener exceeded its limit on new connections per second on this node in the last 10 minutes.",
+            "If the clients are legitimate, raise the limit with 'lbctl listener set LISTENER --connection-rate N'. 'lbctl node drops' shows the current rate of drops."),
     FLOWS_ALTERED(
             "flows-altered",
             Severity.WARNING,

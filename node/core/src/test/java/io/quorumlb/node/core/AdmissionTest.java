@@ -1,0 +1,106 @@
+package io.quorumlb.node.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.node.core.query.StateFindings;
+import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.FindingCode;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.ovs.flow.InstalledMeter;
+import io.quorumlb.ovs.flow.Meter;
+import io.quorumlb.ovs.pipeline.ConnectionRateFlows;
+import io.quorumlb.ovs.pipeline.Cookie;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests how a node maintains and reports the connection rate and the rejection of clients in segments. */
+@Tag("slow")
+class AdmissionTest {
+    private static final Duration AUDIT = Duration.ofSeconds(3);
+    private static final int METER = ConnectionRateFlows.meterOf(1);
+
+    private final SimCluster cluster = SimCluster.converged();
+    private final NodeDriver n1 = cluster.node(ClusterFixture.N1);
+
+    private void limit(int rate) {
+        Listener listener = cluster.log.state().model().listeners().find(1).orElseThrow();
+        cluster.log.operator(new Command.SetListener("web", listener.withConnectionRate(rate)));
+        cluster.run(Duration.ofSeconds(1));
+    }
+
+    private static InstalledMeter meter(int rate, long dropped) {
+        return new InstalledMeter(Optional.of(new Meter(METER, rate, rate)), dropped, 60 * dropped);
+    }
+
+    private List<String> findings(FindingCode code) {
+        return StateFindings.of(n1.state(), cluster.now()).stream().filter(finding -> finding.code() == code).map(DoctorFinding::problem).toList();
+    }
+
+    @Test
+    void theMeterIsRepairedSurvivesARestartAndGoesWithItsListener() {
+        limit(100);
+        assertEquals(Map.of(METER, meter(100, 0)), n1.ovs.meters);
+
+        n1.ovs.meters.put(METER, meter(5, 0));
+        n1.ovs.meters.put(METER + 1, meter(5, 0));
+        cluster.run(AUDIT);
+        assertEquals(Map.of(METER, meter(100, 0)), n1.ovs.meters);
+        assertEquals(1, n1.said("altered meter").size());
+
+        cluster.restartControllers(ClusterFixture.N2);
+        cluster.run(AUDIT);
+        assertEquals(List.of(), cluster.node(ClusterFixture.N2).wanted(NodeEffect.ChangeSwitch.class));
+
+        cluster.log.operator(new Command.DeleteListener("web-http"));
+        cluster.run(AUDIT);
+        assertEquals(Map.of(), n1.ovs.meters);
+    }
+
+    @Test
+    void dropsAreCountedAcrossAChangeOfTheRate() {
+        limit(100);
+        assertEquals(List.of(), findings(FindingCode.CONNECTION_RATE));
+        n1.ovs.meters.put(METER, meter(100, 30));
+        cluster.run(AUDIT);
+        limit(200);
+        n1.ovs.meters.put(METER, meter(200, 12));
+        cluster.run(AUDIT);
+        assertEquals(List.of(), n1.said("repairing"));
+        String finding = findings(FindingCode.CONNECTION_RATE).getFirst();
+        assertTrue(finding.startsWith("a listener of pool web drops new connections above its limit: 42 packets"), finding);
+    }
+
+    @Test
+    void doctorNamesAPoolThatRecentlyRejectedANeighbour() {
+        assertEquals(List.of(), findings(FindingCode.NAT_NEIGHBOUR));
+        n1.ovs.packets.put(rejections(n1).getFirst().key(), 2L);
+        cluster.run(AUDIT);
+        assertEquals(1, findings(FindingCode.NAT_NEIGHBOUR).size());
+        assertTrue(StateFindings.of(n1.state(), cluster.now().plus(Duration.ofMinutes(11))).stream().noneMatch(finding -> finding.code() == FindingCode.NAT_NEIGHBOUR));
+        assertEquals(3, rejections(n1).size(), "one flow for the segments' ports, and one for each prefix");
+    }
+
+    @Test
+    void theReleasedFlowsStayBelowFeatureLevelTwo() {
+        SimCluster mixed = SimCluster.started();
+        mixed.featureLevels.put(ClusterFixture.N3, 1);
+        mixed.restartControllers(ClusterFixture.N3);
+        ClusterFixture.configure(mixed.log);
+        mixed.log.elect(ClusterFixture.N1);
+        NodeDriver node = mixed.node(ClusterFixture.N1);
+ mixed.until(() -> mixed.log.state().featureLevel() == 1 && node.ovs.flows.values().stream().anyMatch(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.MARKER)), AUDIT);
+        assertEquals(List.of(), rejections(node));
+    }
+
+    private static List<Flow> rejections(NodeDriver node) {
+        return node.ovs.flows.values().stream().filter(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.NAT_NEIGHBOUR)).toList();
+    }
+}
