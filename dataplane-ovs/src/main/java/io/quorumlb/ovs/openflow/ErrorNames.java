@@ -107,6 +107,23 @@ final class ErrorNames {
                             "CANT_SYNC",
                             "BAD_PRIORITY",
                             "IS_SYNC")),
+            12,
+            new ErrorClass(
+                    "METER_MOD_FAILED",
+                    "OFPMMFC_",
+                    List.of(
+                            "UNKNOWN",
+                            "METER_EXISTS",
+                            "INVALID_METER",
+                            "UNKNOWN_METER",
+                            "BAD_COMMAND",
+                            "BAD_FLAGS",
+                            "BAD_RATE",
+                            "BAD_BURST",
+                            "BAD_BAND",
+                            "BAD_BAND_VALUE",
+                            "OUT_OF_METERS",
+                            "OUT_OF_BANDS")),
             17,
             new ErrorClass(
                     "BUNDLE_FAILED",

@@ -42,7 +42,10 @@ class KernelDatapathTest {
             HandoverOfUdpTest.class,
             SwitchLifecycleTest.class,
             SourceNatPacketsTest.class,
-            OwnedVipPacketsTest.class, DirectPacketsTest.class, ConnectionRatePacketsTest.class, SegmentClientPacketsTest.class);
+            OwnedVipPacketsTest.class,
+            DirectPacketsTest.class,
+            ConnectionRatePacketsTest.class,
+            SegmentClientPacketsTest.class);
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it

@@ -19,6 +19,7 @@ import io.quorumlb.ovs.testbed.FlatHost;
 import io.quorumlb.ovs.testbed.FlatHost.Greeting;
 import io.quorumlb.ovs.testbed.FlatNetwork;
 import io.quorumlb.ovs.testbed.FlatNode;
+import io.quorumlb.testing.Namespace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -117,12 +118,16 @@ public class ConnectionRatePacketsTest {
         }
         assertEquals(before, dropped());
 
-        client.namespace()
-                .run("/usr/bin/python3", "-c", OPEN_MANY, vip.toString(), "" + PORT, protocol.name(), "" + BURST);
+        burst(client.namespace(), vip, protocol);
         // The packets of a client pass the switch in order.
         assertTrue(stillOpen.get());
         long after = dropped();
         assertTrue(after > before, "dropped " + after);
+    }
+
+    /** Starts many connections to port 80 at once, without waiting for responses. */
+    static void burst(Namespace client, IpAddress vip, Protocol protocol) {
+        client.run("/usr/bin/python3", "-c", OPEN_MANY, vip.toString(), "" + PORT, protocol.name(), "" + BURST);
     }
 
     /** Opens a connection or UDP flow, and returns an exchange on it. */

@@ -88,14 +88,12 @@ class PipelineTest {
 
     @Test
     void everyTableCountsItsOwnMiss() {
-        // No packet comes to the first; the others are empty here.
-        List<PipelineTable> without =
-                List.of(PipelineTable.MARKER, PipelineTable.ASKED_VIP, PipelineTable.ANSWERING_VIP);
         for (PipelineTable table : PipelineTable.values()) {
             Optional<Flow> miss = inTable(table).stream()
                     .filter(flow -> flow.key().priority() == 0)
                     .findFirst();
-            assertEquals(!without.contains(table), miss.isPresent(), table.name());
+            // No packet reaches the marker, and a table that the configuration does not use has no flows at all.
+            assertEquals(table != PipelineTable.MARKER && !inTable(table).isEmpty(), miss.isPresent(), table.name());
             miss.ifPresent(flow -> {
                 assertEquals(List.of(), flow.instructions(), "a miss drops");
                 assertEquals(Match.of(), flow.key().match());

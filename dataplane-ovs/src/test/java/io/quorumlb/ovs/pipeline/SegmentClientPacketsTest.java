@@ -8,6 +8,7 @@ import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -160,6 +162,31 @@ public class SegmentClientPacketsTest {
         PacketPath traced = new PacketTracer(bridge).trace(intent(), tuple);
         assertTrue(traced.agrees(PacketPath.predicted(intent(), tuple)), traced.toString());
         assertTrue(traced.drop().endsWith(SegmentClientFlows.REJECTION), traced.drop());
+    }
+
+    @Test
+    void aNatListenerHasALimitOnNewConnectionsToo() throws Exception {
+        IpAddress vip = DualStackFixture.vip(IpFamily.IPV4, 3);
+        IpAddress outsider = DualStackFixture.address(IpFamily.IPV4, DualStackLab.CLIENT_NETWORK, 1);
+        SwitchIntent limited = intent().with(
+                        intent().listeners().stream()
+                                .map(listener -> listener.withConnectionRate(1))
+                                .toList(),
+                        intent().pools());
+        try (OvsDatapath node = lab.datapath()) {
+            PoolChanges.install(node, limited);
+            ConnectionRatePacketsTest.burst(lab.router(), vip, Protocol.TCP);
+            // This client is served when it retransmits its SYN.
+            assertTrue(call(lab.router(), "tcp", outsider, vip, 80).contains(" 8081 " + outsider));
+            var drops = new FlowCounterKey.Dropped(
+                    DropCause.RATE_LIMIT, 9, DualStackFixture.pool(IpFamily.IPV4, Role.PORTS), 0);
+            assertTrue(FlowCounters.none()
+                            .read(node.readBack(), _ -> true)
+                            .totals()
+                            .get(drops)
+                            .packets()
+                    > 0);
+        }
     }
 
     /** The member's only route to the clients is a node's gateway address. */

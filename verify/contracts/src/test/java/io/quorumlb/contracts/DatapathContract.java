@@ -12,22 +12,27 @@ import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.InstalledMeter;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.install.Datapath;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.openflow.SampleFlows;
 import io.quorumlb.ovs.packet.ArpFrame;
+import io.quorumlb.ovs.pipeline.ConnectionRateFlows;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.ReadBack;
 import io.quorumlb.simulated.ovs.FlowRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -89,6 +94,30 @@ abstract class DatapathContract extends EmptyPoolContract {
             assertEquals(0, datapath.readBack().own().size());
             datapath.install(new FlowDelta(List.of(), List.of(slot(3, 1).key())));
             assertEquals(0, datapath.readBack().own().size(), "deleting what is not there is no error");
+        }
+    }
+
+    @Test
+    void aMeterIsReadBackAndTakesItsFlowsWithIt() throws DatapathException {
+        var meter = new Meter(ConnectionRateFlows.meterOf(1), 100, 100);
+        var metered = new Flow(
+                new FlowKey(9, 5, Match.of()),
+                SwitchHarness.OURS.value(),
+                List.of(Instruction.ApplyActions.of(new Action.ToMeter(meter.id()))));
+        var flowOnly = new FlowDelta(List.of(metered), List.of());
+        try (var datapath = bench().open()) {
+            assertTrue(refused(datapath, flowOnly).contains("INVALID_METER"));
+            datapath.install(flowOnly.withMeters(new TreeMap<>(), new TreeMap<>(Map.of(meter.id(), meter))));
+            SwitchSnapshot snapshot = datapath.readBack();
+            assertEquals(Map.of(meter.id(), new InstalledMeter(Optional.of(meter), 0, 0)), snapshot.meters());
+            assertEquals(
+                    snapshot.meters(),
+                    datapath.readBack(new TreeSet<>(List.of(1))).meters());
+            assertEquals(List.of(metered), snapshot.flows());
+
+            datapath.install(new FlowDelta(List.of(), List.of()).withMeters(snapshot.meters(), new TreeMap<>()));
+            assertEquals(List.of(), datapath.readBack().flows());
+            assertEquals(Map.of(), datapath.readBack().meters());
         }
     }
 

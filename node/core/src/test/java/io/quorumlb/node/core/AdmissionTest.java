@@ -41,7 +41,10 @@ class AdmissionTest {
     }
 
     private List<String> findings(FindingCode code) {
-        return StateFindings.of(n1.state(), cluster.now()).stream().filter(finding -> finding.code() == code).map(DoctorFinding::problem).toList();
+        return StateFindings.of(n1.state(), cluster.now()).stream()
+                .filter(finding -> finding.code() == code)
+                .map(DoctorFinding::problem)
+                .toList();
     }
 
     @Test
@@ -75,7 +78,9 @@ class AdmissionTest {
         cluster.run(AUDIT);
         assertEquals(List.of(), n1.said("repairing"));
         String finding = findings(FindingCode.CONNECTION_RATE).getFirst();
-        assertTrue(finding.startsWith("a listener of pool web drops new connections above its limit: 42 packets"), finding);
+        assertTrue(
+                finding.startsWith("a listener of pool web drops new connections above its limit: 42 packets"),
+                finding);
     }
 
     @Test
@@ -84,7 +89,8 @@ class AdmissionTest {
         n1.ovs.packets.put(rejections(n1).getFirst().key(), 2L);
         cluster.run(AUDIT);
         assertEquals(1, findings(FindingCode.NAT_NEIGHBOUR).size());
-        assertTrue(StateFindings.of(n1.state(), cluster.now().plus(Duration.ofMinutes(11))).stream().noneMatch(finding -> finding.code() == FindingCode.NAT_NEIGHBOUR));
+        assertTrue(StateFindings.of(n1.state(), cluster.now().plus(Duration.ofMinutes(11))).stream()
+                .noneMatch(finding -> finding.code() == FindingCode.NAT_NEIGHBOUR));
         assertEquals(3, rejections(n1).size(), "one flow for the segments' ports, and one for each prefix");
     }
 
@@ -96,11 +102,17 @@ class AdmissionTest {
         ClusterFixture.configure(mixed.log);
         mixed.log.elect(ClusterFixture.N1);
         NodeDriver node = mixed.node(ClusterFixture.N1);
- mixed.until(() -> mixed.log.state().featureLevel() == 1 && node.ovs.flows.values().stream().anyMatch(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.MARKER)), AUDIT);
+        mixed.until(
+                () -> mixed.log.state().featureLevel() == 1
+                        && node.ovs.flows.values().stream()
+                                .anyMatch(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.MARKER)),
+                AUDIT);
         assertEquals(List.of(), rejections(node));
     }
 
     private static List<Flow> rejections(NodeDriver node) {
-        return node.ovs.flows.values().stream().filter(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.NAT_NEIGHBOUR)).toList();
+        return node.ovs.flows.values().stream()
+                .filter(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.NAT_NEIGHBOUR))
+                .toList();
     }
 }

@@ -69,12 +69,14 @@ class NetworkReconcilerTest {
                         .toList()
                         .toString(),
                 probePort(machine),
- machine.run("nft", "list", "ruleset"));
- }
+                machine.run("nft", "list", "ruleset"));
+    }
 
- private static String probePort(Namespace machine) {
- String addresses = machine.ip("-brief", "address", "show", "dev", "lb-probe").replaceFirst("(UNKNOWN|UP) +", "");
- return addresses + (machine.ip("link", "show", "dev", "lb-probe").contains("NOARP") ? "without ARP" : "with ARP");
+    private static String probePort(Namespace machine) {
+        String addresses =
+                machine.ip("-brief", "address", "show", "dev", "lb-probe").replaceFirst("(UNKNOWN|UP) +", "");
+        return addresses
+                + (machine.ip("link", "show", "dev", "lb-probe").contains("NOARP") ? "without ARP" : "with ARP");
     }
 
     private static void awaitLook(Namespace machine, String wanted) {
@@ -101,10 +103,11 @@ class NetworkReconcilerTest {
                     String good = look(machine);
                     assertTrue(good.contains("10.10.0.11/24") && good.contains("quorumlb_guard"), good);
 
-                    assertTrue(good.contains(" 0.80.0.1/12 fd9c:71b3:e8a4::1/64") && good.contains("without ARP"), good);
+                    assertTrue(
+                            good.contains(" 0.80.0.1/12 fd9c:71b3:e8a4::1/64") && good.contains("without ARP"), good);
 
- machine.ip("link", "set", "lb-probe", "arp", "on");
- machine.run("nft", "flush", "ruleset");
+                    machine.ip("link", "set", "lb-probe", "arp", "on");
+                    machine.run("nft", "flush", "ruleset");
                     machine.ip("address", "flush", "dev", "uplink", "scope", "global");
                     awaitLook(machine, good);
 

@@ -27,9 +27,8 @@ public final class StateFindings {
     /** Older flow repairs and port shortages are no longer reported. */
     private static final Duration RECENT = Duration.ofHours(1);
 
- /** Clients that were rejected or limited earlier are no longer reported. */
- private static final Duration RECENT_CLIENTS = Duration.ofMinutes(10);
-
+    /** Clients that were rejected or limited earlier are no longer reported. */
+    private static final Duration RECENT_CLIENTS = Duration.ofMinutes(10);
 
     /** Without these limits Open vSwitch starts threads for every core and can starve other processes. */
     private static final List<String> THREAD_SETTINGS = List.of("n-handler-threads", "n-revalidator-threads");
@@ -50,7 +49,7 @@ public final class StateFindings {
         var findings = new StateFindings(state);
         findings.checkRepairs(now);
         findings.checkSourcePorts(now);
- findings.checkRefusedClients(now);
+        findings.checkRefusedClients(now);
         state.datapath().setup().database().ifPresent(findings::checkDatabase);
         findings.checkBgpSessions();
         LeaderStepDown.gossipQuorumLoss(state, now)
@@ -81,9 +80,9 @@ public final class StateFindings {
 
     private void checkSourcePorts(MonotonicTime now) {
         state.counters().droppedAt().forEach((drop, at) -> {
- Duration ago = now.since(at);
- boolean exhausted = drop.cause() == DropCause.NO_SOURCE_PORT || drop.cause() == DropCause.CONNTRACK_FULL;
- if (exhausted && ago.compareTo(RECENT) <= 0) {
+            Duration ago = now.since(at);
+            boolean exhausted = drop.cause() == DropCause.NO_SOURCE_PORT || drop.cause() == DropCause.CONNTRACK_FULL;
+            if (exhausted && ago.compareTo(RECENT) <= 0) {
                 add(
                         FindingCode.SOURCE_PORTS_EXHAUSTED,
                         "source NAT dropped %d packets, the last %d s ago: %s"
@@ -116,11 +115,20 @@ public final class StateFindings {
             if (pool == null || now.since(at).compareTo(RECENT_CLIENTS) > 0) {
                 return;
             }
-            String counts = "%d packets, the last %d s ago".formatted(state.counters().rated(drop).total().packets(), now.since(at).toSeconds());
+            String counts = "%d packets, the last %d s ago"
+                    .formatted(
+                            state.counters().rated(drop).total().packets(),
+                            now.since(at).toSeconds());
             if (drop.cause() == DropCause.NAT_NEIGHBOUR && pool.forwarding() == Forwarding.NAT) {
-                add(FindingCode.NAT_NEIGHBOUR, "a host in a segment calls a VIP of nat pool %s and is rejected: %s".formatted(pool.name(), counts));
+                add(
+                        FindingCode.NAT_NEIGHBOUR,
+                        "a host in a segment calls a VIP of nat pool %s and is rejected: %s"
+                                .formatted(pool.name(), counts));
             } else if (drop.cause() == DropCause.RATE_LIMIT) {
-                add(FindingCode.CONNECTION_RATE, "a listener of pool %s drops new connections above its limit: %s".formatted(pool.name(), counts));
+                add(
+                        FindingCode.CONNECTION_RATE,
+                        "a listener of pool %s drops new connections above its limit: %s"
+                                .formatted(pool.name(), counts));
             }
         });
     }

@@ -1,7 +1,6 @@
 package io.quorumlb.node.core.install.state;
 
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.ovs.pipeline.DropCause;
 import io.quorumlb.ovs.pipeline.FlowCounterKey;
 import io.quorumlb.ovs.pipeline.FlowCounters;
 import io.quorumlb.ovs.pipeline.PacketCount;
