@@ -70,7 +70,7 @@ class Quorumlb:
 
     @staticmethod
     def leader() -> str:
-        return str(query("cluster", "status")["leader"])
+        return str(next(node["node"] for node in query("cluster", "status")["nodes"] if node["report"]["role"] == "RAFT_ROLE_LEADER"))
 
 
 def succeeds(*arguments: str) -> bool:
