@@ -1,7 +1,5 @@
 package io.quorumlb.ovs.kernel;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import io.quorumlb.ovs.pipeline.ConnectionRatePacketsTest;
 import io.quorumlb.ovs.pipeline.DirectPacketsTest;
 import io.quorumlb.ovs.pipeline.HandoverOfUdpTest;
@@ -11,16 +9,10 @@ import io.quorumlb.ovs.pipeline.RealPacketsTest;
 import io.quorumlb.ovs.pipeline.SegmentClientPacketsTest;
 import io.quorumlb.ovs.pipeline.SourceNatPacketsTest;
 import io.quorumlb.ovs.pipeline.SwitchLifecycleTest;
-import io.quorumlb.testing.OvsTools;
 import io.quorumlb.testing.Repository;
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.StringJoiner;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,35 +47,14 @@ class KernelDatapathTest {
     @ValueSource(strings = {"bookworm", "trixie"})
     @Timeout(1800)
     void everythingIsAsInUserSpace(String release) throws IOException, InterruptedException {
-        OvsTools.require("ovs-vswitchd");
-        String java = System.getProperty("java.home");
-        var command = new ArrayList<>(List.of(
-                "--show",
-                java,
-                "--show",
-                ROOT.toString(),
-                "--show",
-                libraries.toString(),
-                "env",
-                "SLOWNESS=8",
-                java + "/bin/java",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Dquorumlb.datapath=system",
-                // The machine itself ends what hangs; how long a test takes there depends on who else is busy here.
-                "-Djunit.jupiter.execution.timeout.mode=disabled",
-                "-cp",
-                classPath(),
-                TestProgram.class.getName()));
-        TESTS.forEach(test -> command.add(test.getName()));
-        inMachine("kernel-datapath", release, command);
+        EmulatedMachine.runTests("kernel-datapath", release, TESTS, libraries);
     }
 
     /** Open vSwitch 3.1.0 counts the processors too early then, and has nobody take packets from the kernel. */
     @Test
     @Timeout(1800)
     void aSwitchThatStartsWithItsMachineForwards() throws IOException, InterruptedException {
-        inMachine(
+        EmulatedMachine.run(
                 "early-start",
                 "bookworm",
                 List.of(
@@ -94,37 +65,5 @@ class KernelDatapathTest {
                                 .toString(),
                         ROOT.resolve("packaging/quorumlb-node/lib/systemd/system/ovs-vswitchd.service.d/quorumlb.conf")
                                 .toString()));
-    }
-
-    private static void inMachine(String name, String release, List<String> arguments)
-            throws IOException, InterruptedException {
-        var command = new ArrayList<>(List.of(ROOT.resolve("verify/tools/vm").toString(), "--release", release));
-        command.addAll(arguments);
-        Path log = Path.of("target", name + "-" + release + ".log");
-        Process machine = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
-            assertEquals(0, machine.waitFor(), () -> "see " + log.toAbsolutePath());
-        } finally {
-            machine.destroy();
-        }
-    }
-
-    /** Copies the libraries into one folder: each folder that the machine sees costs it a moment. */
-    private String classPath() throws IOException {
-        var path = new StringJoiner(File.pathSeparator);
-        String given = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-        for (String entry :
-                Stream.of(given.split(File.pathSeparator)).distinct().toList()) {
-            Path file = Path.of(entry);
-            if (Files.isDirectory(file)) {
-                path.add(file.toAbsolutePath().toString());
-            } else if (Files.exists(file)) {
-                path.add(Files.copy(file, libraries.resolve(file.getFileName())).toString());
-            }
-        }
-        return path.toString();
     }
 }

@@ -147,7 +147,7 @@ public enum FindingCode {
     SHARED_LINK_BROKEN(
             "shared-link-broken",
             Severity.ERROR,
-            "The veth pair or the tc filters of a [shared link](../configuration/network.md#shared-links) are"
+            "The veth pair or the tc filters of a [shared link](../configuration/shared-link.md) are"
                     + " missing or cannot be changed. The host's own traffic is not affected.",
             "Run 'lbnode setup' on the node, which names the cause. The controller repairs the link itself if"
                     + " setup has run before and it has CAP_NET_ADMIN."),
