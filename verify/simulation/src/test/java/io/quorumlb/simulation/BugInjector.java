@@ -24,6 +24,7 @@ import io.quorumlb.ovs.flow.FlowMap;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.packet.VipClaim;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.simulated.log.LogSettings;
 import java.time.Duration;
@@ -45,6 +46,7 @@ final class BugInjector {
     private static final class Memory {
         private final SortedMap<Integer, Integer> goodInARow = new TreeMap<>();
         private Optional<SortedMap<FlowKey, InstalledFlow>> flows = Optional.empty();
+        private final VipBugs vips = new VipBugs();
         private final ForgedVotes forged;
 
         Memory(ForgedVotes forged) {
@@ -75,6 +77,7 @@ final class BugInjector {
             case ORDER_OF_A_HASH_SET -> altered(events, state -> AlteredState.reordered(state, node.id));
             case MAJORITY_OF_THE_REACHABLE -> memory(node).forged.with(events);
             case GATEWAYS_STAY_AT_HOME -> altered(events, AlteredState::withGatewaysAtHome);
+            case TAKES_VIPS_WITHOUT_QUORUM -> VipBugs.takeOverWithoutLeader(node, events);
             case CONNECTIONS_GO_WITH_SLOTS -> altered(events, AlteredState::withoutHandovers);
             case BUILDS_ANOTHER_COMING_TABLE ->
                 node.id.equals(world.nodes().getLast().id) ? altered(events, AlteredState::withAnotherUpgrade) : events;
@@ -132,6 +135,12 @@ final class BugInjector {
                     node.deliver(node.life(), new NodeEvent.BarrierFinished(true));
                     yield Optional.empty();
                 }
+                yield Optional.of(effect);
+            }
+            case SENDS_NO_VIP_CLAIMS -> Optional.of(VipBugs.withoutFrames(effect, VipClaim.class::isInstance));
+            case ANNOUNCES_VIPS_ONCE -> Optional.of(memory(node).vips.withoutRepeatedAnnouncements(node, effect));
+            case VIPS_FAIL_BACK -> {
+                VipBugs.failBackWithGateways(node, effect);
                 yield Optional.of(effect);
             }
             case HOLDS_NEVER_END ->

@@ -71,6 +71,7 @@ final class ConvergenceCheck {
                 .forEach(other -> gaps.add("a pool upgrade is pending: " + other.upgrade()));
         if (all()) {
             gaps.addAll(GatewayChecks.gaps(latest, among));
+            gaps.addAll(world.checks.vips.gaps(latest));
         }
         SortedSet<NodeId> leaders = new TreeSet<>();
         for (SimNode node : among) {

@@ -48,6 +48,12 @@ enum Invariant {
      * pause.
      */
     GATEWAYS_FOLLOW_THE_LOG,
+    /** Only a committed owner answers for a VIP, and it stops only by a commit, also without a quorum. */
+    VIPS_FOLLOW_THE_LOG,
+    /** Within 5 s after a partition only a VIP's owner answers, and it has announced the VIP again. */
+    ONE_VIP_OWNER_AFTER_HEALING,
+    /** A VIP does not return to a recovered node by itself. */
+    NO_VIP_FAILBACK,
     /** Foreign flows are never modified. */
     FOREIGN_FLOWS_STAY,
     /** The rate of generations stays bounded. */

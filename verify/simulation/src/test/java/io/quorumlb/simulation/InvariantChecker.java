@@ -35,6 +35,7 @@ final class InvariantChecker {
     final CommittedHistory canon = new CommittedHistory();
     final ProbeOracle book;
     final SwitchChecks switches;
+    final VipChecks vips;
     private final GatewayChecks gateways;
     private final VerdictChecks verdicts;
     private final UpgradeChecks upgrades = new UpgradeChecks();
@@ -49,6 +50,7 @@ final class InvariantChecker {
         this.world = world;
         this.book = new ProbeOracle(world.settings.monitor());
         this.switches = new SwitchChecks(world, canon);
+        this.vips = new VipChecks(world);
         this.gateways = new GatewayChecks(canon);
         this.verdicts = new VerdictChecks(world, book);
     }
@@ -122,6 +124,7 @@ final class InvariantChecker {
             long generation = generation(canon.latest());
             boolean sameTables = sameTables(canon.latest(), state);
             if (canon.applied(node.id, index, state)) {
+                vips.committed(index, state);
                 committed(node, index, generation(state) != generation, sameTables);
             }
         }

@@ -26,6 +26,14 @@ enum PlantedBug {
     NO_BARRIER_AFTER_A_PAUSE,
     /** A node does not learn that its gateways have failed over. */
     GATEWAYS_STAY_AT_HOME,
+    /** The owner of a VIP sends no claims. */
+    SENDS_NO_VIP_CLAIMS,
+    /** The owner of a VIP announces it only in the seconds after it has taken it over. */
+    ANNOUNCES_VIPS_ONCE,
+    /** VIPs return to a recovered node together with its gateways. */
+    VIPS_FAIL_BACK,
+    /** A node without a leader takes every VIP over. */
+    TAKES_VIPS_WITHOUT_QUORUM,
     /** A node ignores handovers. */
     CONNECTIONS_GO_WITH_SLOTS,
     /** One node builds a different table than the others for a pool upgrade. */

@@ -53,6 +53,13 @@ class PlantedBugsTest {
                 Arguments.of(PlantedBug.INSTALLS_BEFORE_COMMIT, 1, EnumSet.of(Invariant.ONLY_COMMITTED_IS_INSTALLED)),
                 Arguments.of(PlantedBug.NO_BARRIER_AFTER_A_PAUSE, 1, EnumSet.of(Invariant.NO_STALE_CHANGE_AFTER_PAUSE)),
                 Arguments.of(PlantedBug.GATEWAYS_STAY_AT_HOME, 1, EnumSet.of(Invariant.GATEWAYS_FOLLOW_THE_LOG)),
+                Arguments.of(PlantedBug.SENDS_NO_VIP_CLAIMS, 6, EnumSet.of(Invariant.ONE_VIP_OWNER_AFTER_HEALING)),
+                Arguments.of(PlantedBug.ANNOUNCES_VIPS_ONCE, 6, EnumSet.of(Invariant.ONE_VIP_OWNER_AFTER_HEALING)),
+                Arguments.of(PlantedBug.VIPS_FAIL_BACK, 6, EnumSet.of(Invariant.NO_VIP_FAILBACK)),
+                Arguments.of(
+                        PlantedBug.TAKES_VIPS_WITHOUT_QUORUM,
+                        6,
+                        EnumSet.of(Invariant.VIPS_FOLLOW_THE_LOG, Invariant.GATEWAYS_FOLLOW_THE_LOG)),
                 Arguments.of(PlantedBug.CONNECTIONS_GO_WITH_SLOTS, 3, EnumSet.of(Invariant.OLDER_CONNECTIONS_STAY)),
                 Arguments.of(PlantedBug.UNKNOWN_IS_DONE, 12, EnumSet.of(Invariant.ACKNOWLEDGED_WRITE_SURVIVES)),
                 Arguments.of(PlantedBug.FORGETS_REQUESTS, 1, EnumSet.of(Invariant.WRITE_APPLIED_ONCE)),

@@ -46,6 +46,7 @@ final class Simulation {
     private final SeededRandom dice;
     private final Operators operators;
     private final Nemesis nemesis;
+    private final VipOwnershipScenario ownership;
     private Duration convergence = Duration.ZERO;
 
     private Simulation(WorldSettings settings, PlantedBug planted, Transcript transcript) {
@@ -53,6 +54,7 @@ final class Simulation {
         this.dice = new SeededRandom(settings.seed()).fork("simulation");
         this.operators = new Operators(world, dice.fork("operators"));
         this.nemesis = new Nemesis(world, dice.fork("nemesis"), new MaintenanceScenario(world, operators));
+        this.ownership = new VipOwnershipScenario(world, operators);
     }
 
     static Result run(WorldSettings settings, PlantedBug planted, Transcript transcript) {
@@ -103,6 +105,9 @@ final class Simulation {
         world.note(() -> "all faults have healed");
         convergence = convergeForGood(ConvergenceBound.of(world.settings));
         operators.requireAll();
+        if (ownership.partition()) {
+            var _ = convergeForGood(ConvergenceBound.of(world.settings));
+        }
         moveVip();
     }
 
@@ -160,6 +165,7 @@ final class Simulation {
         if (world.settings.kind() == WorldSettings.Kind.ANYTHING) {
             stopClients = clients.start(world, operators);
             operators.work();
+            ownership.planMoves(world.settings.faults());
         } else {
             world.checks.forbidGenerations();
         }

@@ -51,6 +51,9 @@ final class World {
             nodes.put(id, new SimNode(this, id, level, dice.fork("node " + id)));
         }
         new StatusChecks(this).watch();
+        if (settings.network().ownedVip()) {
+            checks.vips.watch();
+        }
         // The other kinds of run rely on undisturbed nodes that can take over traffic.
         if (settings.kind() == WorldSettings.Kind.ANYTHING) {
             SimBird.planSessionLosses(this, dice.fork("BGP sessions"));

@@ -162,6 +162,13 @@ class VipFailoverTest {
 
         assertTrue(took.toSeconds() >= 19, took::toString);
         assertEquals(List.of(N3), cluster.owner(OF_N3).previousOwners());
+        // Both directions of its source NAT connections still lead to its switch.
+        sim.run(SECOND);
+        assertEquals(
+                Optional.of(cluster.mac(N3)), previousMac(cluster.owner(OF_N3).node(), OF_N3));
+        assertEquals(
+                Map.of(IpAddress.parse("10.30.0.253"), cluster.mac(N3)),
+                cluster.port(sim.log.state().ownerOf(new GatewayId(2, N3))).relayed());
     }
 
     @Test
