@@ -128,7 +128,7 @@ prepare_hosts() {
   flock -n 9 || die "another $(basename "$0") is running on this host"
   rm -rf "$LOGS"
   mkdir -p "$LOGS"
-  need "$LOGS/tools.log" systemd-nspawn:systemd-container mmdebstrap ip:iproute2 ethtool python3 "$@"
+  need "$LOGS/tools.log" systemd-nspawn:systemd-container mmdebstrap ip:iproute2 ethtool "$@"
   clear_leftovers
   work=$(mktemp -d "$ROOTS/$PREFIX.XXXXXX")
   trap clean EXIT
