@@ -27,4 +27,12 @@ record LinkTimeouts(
             Duration.ofMillis(200),
             Duration.ofSeconds(4),
             Duration.ofSeconds(2));
+
+    /**
+     * Returns the time that a lost peer has for the TLS handshake and the first response, once TCP has connected. A busy
+     * host needs longer than {@link #connect}, and would otherwise never be connected.
+     */
+    Duration handshake() {
+        return connect.plus(response.multipliedBy(2));
+    }
 }

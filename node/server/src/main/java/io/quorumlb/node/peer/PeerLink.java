@@ -10,6 +10,7 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
+import io.netty.channel.ChannelOption;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
@@ -144,11 +145,15 @@ final class PeerLink implements Runnable {
     private LinkState runSession() throws InterruptedException {
         ManagedChannel channel = NettyChannelBuilder.forAddress(address, credentials)
                 .executor(executor)
+                .withOption(
+                        ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                        Math.toIntExact(timeouts.connect().toMillis()))
                 .disableRetry()
                 .maxInboundMessageSize(PeerEndpoint.MESSAGE_BYTES_MAX)
                 .build();
         try {
-            Optional<LinkState> failure = ask(channel, timeouts.connect());
+            Optional<LinkState> failure =
+                    ask(channel, state instanceof LinkState.Lost ? timeouts.handshake() : timeouts.connect());
             return failure.isPresent() ? failure.get() : gossip(channel);
         } finally {
             open = Optional.empty();

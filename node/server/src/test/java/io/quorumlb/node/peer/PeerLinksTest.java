@@ -6,6 +6,7 @@ import static io.quorumlb.node.peer.LoopbackPeer.N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.InsecureChannelCredentials;
@@ -25,6 +26,8 @@ import io.quorumlb.proto.v1.TracedPacket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -244,6 +247,30 @@ class PeerLinksTest {
                 assertEquals(0, tally.counters().sent());
                 assertNotLeader(links);
             }
+        }
+    }
+
+    @Test
+    void retryWaitsForASlowHandshake() throws Exception {
+        LinkTimeouts timeouts = new LinkTimeouts(
+                Duration.ofMillis(100),
+                TIMES.pingInterval(),
+                Duration.ofMinutes(1),
+                TIMES.backoff(),
+                TIMES.propose(),
+                TIMES.relay());
+        try (ServerSocket slow = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                PeerLinks _ =
+                        links(timeouts, new InetSocketAddress(InetAddress.getLoopbackAddress(), slow.getLocalPort()))) {
+            // The link closes its first attempt after the connect timeout, but keeps the second open.
+            assertThrows(SocketTimeoutException.class, () -> {
+                for (int attempt = 0; attempt < 2; attempt++) {
+                    try (Socket connection = slow.accept()) {
+                        connection.setSoTimeout(1000);
+                        byte[] _ = connection.getInputStream().readAllBytes();
+                    }
+                }
+            });
         }
     }
 
