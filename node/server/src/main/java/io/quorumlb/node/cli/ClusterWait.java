@@ -10,6 +10,7 @@ import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.ListNodesRequest;
 import io.quorumlb.proto.v1.ListNodesResponse;
 import io.quorumlb.proto.v1.NodeStatus;
+import io.quorumlb.proto.v1.RaftRole;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -108,18 +109,20 @@ final class ClusterWait {
             if (!other.getReachable() && address != null && !id.equals(configuration.self())) {
                 Port port = control.connect(address, configuration.ports().peer());
                 if (port == Port.OPEN) {
-                    throw new IOException("node %s at %s runs, but this node receives nothing from it: %s"
-                            .formatted(id, address, allow("this host")));
+                    throw new IOException(
+                            "node %s at %s runs, but this node receives nothing from it; if that lasts, %s"
+                                    .formatted(id, address, allow("this host")));
                 }
                 absent.put(id, port);
             }
         }
         boolean majority = 2 * absent.size() < status.getNodesCount();
-        boolean follows = status.getNodesList().stream()
-                .anyMatch(own -> own.getNode().equals(configuration.self().value())
-                        && !own.getReport().getLeader().isEmpty());
-        if (majority && !follows) {
-            throw new IOException("this node has no leader: " + allow("every node"));
+        boolean leaderless = status.getNodesList().stream()
+                .filter(own -> own.getNode().equals(configuration.self().value()))
+                .map(own -> own.getReport().getRole())
+                .noneMatch(role -> role == RaftRole.RAFT_ROLE_LEADER || role == RaftRole.RAFT_ROLE_FOLLOWER);
+        if (majority && leaderless) {
+            throw new IOException("this node has no leader; if that lasts, " + allow("every node"));
         }
         if (absent.isEmpty() && node.pendingSegment().isPresent()) {
             throw new IOException("the cluster has not created its segment: " + status.getVerdict());

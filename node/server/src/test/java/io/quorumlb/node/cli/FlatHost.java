@@ -22,6 +22,7 @@ import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.OfferJoinResponse;
+import io.quorumlb.proto.v1.RaftRole;
 import io.quorumlb.text.Pem;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -179,7 +180,7 @@ final class FlatHost implements HostControl, AutoCloseable {
                 .forEach((id, address) -> status.addNodes(NodeStatus.newBuilder()
                         .setNode(id.value())
                         .setReachable(find(address).flatMap(host -> host.api).isPresent())
-                        .setReport(NodeReport.newBuilder().setLeader("n1"))));
+                        .setReport(NodeReport.newBuilder().setRole(RaftRole.RAFT_ROLE_FOLLOWER))));
         return status.build();
     }
 

@@ -18,6 +18,7 @@ import io.quorumlb.node.runtime.LogDirectory;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.NodeStatus;
+import io.quorumlb.proto.v1.RaftRole;
 import io.quorumlb.text.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -253,7 +254,7 @@ class FlatStartTest {
         assertWaits(wait, status, "node n1 at 192.0.2.11 runs, but this node receives nothing from it");
         status.getNodesBuilderList().forEach(node -> node.setReachable(true));
         assertWaits(wait, status, "this node has no leader");
-        status.getNodesBuilder(1).setReport(NodeReport.newBuilder().setLeader("n1"));
+        status.getNodesBuilder(1).setReport(NodeReport.newBuilder().setRole(RaftRole.RAFT_ROLE_LEADER));
         assertWaits(wait, status, "has not created its segment");
         Files.delete(second.path("var/lib/quorumlb/initial-segment.json"));
         assertWaits(wait, status, "has not converged");
