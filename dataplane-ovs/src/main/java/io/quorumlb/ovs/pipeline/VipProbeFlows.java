@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
@@ -21,6 +22,7 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * Tables 0 and 70: carry health checks to a VIP at a member's MAC address. The host calls a stand-in address on the
@@ -46,7 +48,7 @@ public final class VipProbeFlows {
             SegmentPort segment = intent.segments().get(path.segment());
             if (segment != null) {
                 required(host, segment.port(), path, standIn).forEach(flows::add);
-                addRelays(segment, path, standIn, flows);
+                addRelays(segment, probes.peerGateways(), path, standIn, flows);
             }
         });
         for (IpFamily family : IpFamily.values()) {
@@ -121,12 +123,21 @@ public final class VipProbeFlows {
     /**
      * The replies to a node in maintenance arrive at the failover owner of its gateway address, which passes them on.
      * That replaces the member's MAC address, so the failover owner writes the stand-in address to identify the member.
+     *
+     * <p>These flows do not depend on who holds an address: after it has moved, members still use the previous holder
+     * until they have received the announcement.
      */
-    private static void addRelays(SegmentPort segment, VipProbes.Path path, IpAddress standIn, FlowList flows) {
+    private static void addRelays(
+            SegmentPort segment,
+            SortedMap<IpAddress, MacAddress> peerGateways,
+            VipProbes.Path path,
+            IpAddress standIn,
+            FlowList flows) {
         Port port = segment.port();
         IpFamily family = standIn.family();
-        segment.relayed().forEach((gateway, node) -> {
-            if (gateway.family() == family) {
+        InterfacePrefix network = segment.prefixes().get(family);
+        peerGateways.forEach((gateway, node) -> {
+            if (network != null && network.contains(gateway)) {
                 flows.add(flow(
                         ingress(Headers.to(replies(port, path), gateway)),
                         Instruction.ApplyActions.of(

@@ -18,10 +18,12 @@ import java.util.zip.CRC32;
  *
  * @param port the internal port of the {@link ProbeNetwork}
  * @param paths one for each member host and VIP
+ * @param peerGateways the other nodes' own gateway addresses, from which they probe, each with its node's MAC address
  */
-public record VipProbes(SwitchPort port, SortedSet<Path> paths) {
+public record VipProbes(SwitchPort port, SortedSet<Path> paths, SortedMap<IpAddress, MacAddress> peerGateways) {
     public VipProbes {
         paths = Collections.unmodifiableSortedSet(new TreeSet<>(paths));
+        peerGateways = Collections.unmodifiableSortedMap(new TreeMap<>(peerGateways));
     }
 
     /**

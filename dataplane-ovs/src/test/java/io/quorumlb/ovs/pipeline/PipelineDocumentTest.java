@@ -160,7 +160,8 @@ class PipelineDocumentTest {
                         intent.pools().stream()
                                 .map(pool -> pool.id() == first().id() ? pool.with(Forwarding.DIRECT) : pool)
                                 .toList())
-                .withProbes(Optional.of(new VipProbes(DirectFixture.PROBE_PORT, new TreeSet<>(List.of(path)))));
+                .withProbes(Optional.of(
+                        new VipProbes(DirectFixture.PROBE_PORT, new TreeSet<>(List.of(path)), new TreeMap<>())));
     }
 
     private static ServedPool first() {

@@ -13,7 +13,9 @@ import io.quorumlb.ovs.pipeline.VipProbes;
 import io.quorumlb.testing.Namespace;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Prepares the members and nodes of a {@link FlatNetwork} for direct server return. */
@@ -70,7 +72,12 @@ public final class DirectFixture {
             paths.add(path(node, 1, listener.vip()));
             paths.add(path(node, 2, listener.vip()));
         }
-        return intent.withProbes(Optional.of(new VipProbes(PROBE_PORT, paths)));
+        SortedMap<IpAddress, MacAddress> peerGateways = new TreeMap<>();
+        int peer = node == 1 ? 2 : 1;
+        for (IpFamily family : IpFamily.values()) {
+            peerGateways.put(FlatFixture.gateway(family, peer), FlatFixture.nodeMac(peer));
+        }
+        return intent.withProbes(Optional.of(new VipProbes(PROBE_PORT, paths, peerGateways)));
     }
 
     /** Returns the stand-in address that a node's switch has for a VIP on a member. */

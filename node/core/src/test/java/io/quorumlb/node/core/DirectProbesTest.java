@@ -11,6 +11,7 @@ import io.quorumlb.consensus.monitor.ProbeAddress;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.net.Protocol;
@@ -18,11 +19,13 @@ import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.ovs.pipeline.PipelineTable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -121,6 +124,22 @@ class DirectProbesTest {
         cluster.run(Duration.ofSeconds(3));
         assertEquals(List.of(), restarted.wanted(NodeEffect.ChangeSwitch.class));
         assertFalse(restarted.probesOf(ClusterFixture.BE1).isEmpty());
+    }
+
+    /** Members keep using the previous holder of a gateway address until its announcement arrives. */
+    @Test
+    void repliesAreRelayedToAPeerThatHoldsItsGatewayItself() {
+        listen("first", ClusterFixture.VIP);
+        converge();
+        long peerGateway =
+                Integer.toUnsignedLong(Ipv4Address.parse("10.20.0.252").bits());
+        cluster.until(
+                () -> n1.ovs.flows.values().stream()
+                        .filter(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.PROBE))
+                        .flatMap(flow -> flow.key().match().term(Field.IPV4_DST).stream())
+                        .anyMatch(term -> term.value() == peerGateway),
+                SOON);
+        assertEquals(Map.of(), cluster.log.state().movedGateways());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -54,7 +56,20 @@ public final class VipProbePaths {
         }
         return Optional.ofNullable(snapshot.ports().get(ProbeNetwork.INTERFACE))
                 .filter(_ -> !paths.isEmpty())
-                .map(port -> new VipProbes(port, paths));
+                .map(port -> new VipProbes(port, paths, peerGateways(step)));
+    }
+
+    private static SortedMap<IpAddress, MacAddress> peerGateways(StepContext step) {
+        ClusterState cluster = step.log.cluster();
+        SortedMap<IpAddress, MacAddress> gateways = new TreeMap<>();
+        for (Segment segment : cluster.model().segments().values()) {
+            segment.preferredOwners().stream()
+                    .filter(node -> !node.equals(step.settings.self()))
+                    .forEach(node -> cluster.ownership()
+                            .mac(node, segment.name())
+                            .ifPresent(mac -> segment.gateways(node).forEach(address -> gateways.put(address, mac))));
+        }
+        return gateways;
     }
 
     /**
