@@ -267,6 +267,8 @@ public final class SourceNatFlows implements ForwardingFlows {
                 Stage.FORKED.set(),
                 SourceNatState.slotToBucket(severalSources),
                 new Action.Conntrack(clientSide, PipelineTable.MEMBER.id()),
+                // Linux repeats the previous result unless a lookup in another zone comes between.
+                new Action.Conntrack(memberSide, Action.Conntrack.NO_RECIRCULATION),
                 new Action.Conntrack(clientSide, PipelineTable.PORT_CHECK.id()));
         add(
                 PipelineTable.PORT_CHECK,

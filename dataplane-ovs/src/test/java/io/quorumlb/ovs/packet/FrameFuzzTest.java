@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.packet;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -108,6 +110,24 @@ class FrameFuzzTest {
                         IcmpErrorTest.errors(),
                         bytes -> isForwarded(bytes) || isForwarded(mended(bytes))));
         assertTrue(tally.accepted() > 5_000 && tally.refused() > 5_000, tally::toString);
+    }
+
+    @Test
+    void sourceNatPacketIns() {
+        List<byte[]> real = Stream.concat(IcmpErrorTest.errors().stream(), RejectResponderTest.answered().stream())
+                .toList();
+        Fuzz.Tally tally = assertTimeoutPreemptively(
+                Duration.ofMinutes(1), () -> Fuzz.run(0, 50_000, real, FrameFuzzTest::isReleasedOrRepaired));
+        assertTrue(tally.accepted() > 1_000 && tally.refused() > 1_000, tally::toString);
+    }
+
+    private static boolean isReleasedOrRepaired(byte[] bytes) {
+        Optional<TransportFrame> released = TransportFrame.parse(bytes);
+        released.ifPresent(frame -> assertEquals(released, TransportFrame.parse(frame.bytes())));
+        Optional<byte[]> repaired = Icmpv6Repair.of(bytes);
+        repaired.ifPresent(
+                frame -> assertArrayEquals(frame, Icmpv6Repair.of(frame).orElseThrow()));
+        return released.isPresent() || repaired.isPresent();
     }
 
     /** A translated error is still a valid error, and quotes the member's own packet. */

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.ovs.flow.ConntrackZones;
+import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sends real packets through source NAT on dedicated links, with routed VIPs and a {@code nat} pool beside it. */
 @Tag("slow")
+@Tag("long")
 @Timeout(300)
 class SourceNatDedicatedLinksTest {
     @SuppressWarnings("NullAway.Init") // set before all tests
@@ -112,5 +116,34 @@ class SourceNatDedicatedLinksTest {
         }
         assertEquals(Set.of(20, 30), networks);
         assertTranslated(lab.host(20), member, "udp", 1, 53, 5353);
+    }
+
+    @Test
+    void fullZoneDropsAndCountsNewConnections() throws DatapathException {
+        IpAddress client = DualStackFixture.address(IpFamily.IPV4, DualStackLab.CLIENT_NETWORK, 1);
+        int zone = new ConntrackZones.ByPoolId().clientSide();
+        assertTranslated(lab.router(), client, "udp", 1, 53, 5353);
+        long connections = node.trackedConnections().sourceNat().orElseThrow();
+        assertTrue(connections >= 4, "tracked " + connections);
+        lab.ovs().appctl("dpctl/ct-set-limits", "zone=%d,limit=1".formatted(zone));
+        try {
+            String line = lab.ask(lab.router(), "udp", client, DualStackFixture.vip(IpFamily.IPV4, 2), 53, 1)
+                    .getFirst();
+            assertTrue(line.startsWith("nothing"), line);
+        } finally {
+            lab.ovs()
+                    .appctl(
+                            "dpctl/ct-set-limits",
+                            "zone=%d,limit=%d".formatted(zone, TrackedConnections.SOURCE_NAT_MAX));
+        }
+        lab.ovs().appctl("revalidator/purge");
+        var full = new FlowCounterKey.Dropped(DropCause.CONNTRACK_FULL, PipelineTable.SOURCE.id(), 0, 0);
+        assertEquals(
+                1,
+                FlowCounters.none()
+                        .read(node.readBack(), _ -> true)
+                        .totals()
+                        .getOrDefault(full, PacketCount.ZERO)
+                        .packets());
     }
 }

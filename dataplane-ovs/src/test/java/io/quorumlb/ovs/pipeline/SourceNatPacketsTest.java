@@ -445,6 +445,19 @@ public class SourceNatPacketsTest {
     }
 
     @Test
+    void failoverResetsConnectionsAtOnceAndServesNewOnes() throws DatapathException {
+        IpFamily family = IpFamily.IPV6;
+        install(family, pool(family, 1));
+        Greeting open = net.farClient().connect(address(family), 80);
+        int port = nextPort++;
+        assertEquals("member1 " + gateway(family, 1), flow(net.farClient(), address(family), port));
+        install(family, 2, 2, OptionalInt.empty(), pool(family, 1));
+        steer(family, 2);
+        assertEquals(RESET, net.farClient().echo(open, 100));
+        assertEquals("member1 " + gateway(family, 2), flow(net.farClient(), address(family), port));
+    }
+
+    @Test
     void connectionThatNoNodeKeepsIsResetEvenIfNodesDisagree() throws DatapathException {
         IpFamily family = IpFamily.IPV4;
         install(family, pool(family, 1));
