@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.service;
 
+import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.NameList;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -36,8 +37,19 @@ public final class ServiceDelete implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
         ApplyResponse response = ConflictRetry.run(() -> delete(session));
-        session.print(response, dryRun ? ApplyView.PLANNED : ApplyView.DONE);
+        session.print(response, this::show);
         return ExitCode.SUCCESS;
+    }
+
+    /** Only the wide form lists the fields of the deleted objects. */
+    private void show(ApplyResponse response, Page page) {
+        response.getChangesList()
+                .forEach(change -> page.line(ApplyView.describe(
+                        page.width() == Page.Width.WIDE ? change : change.toBuilder().clearFields().build())));
+        page.line(
+                dryRun
+                        ? "service %s would be deleted".formatted(name)
+                        : "service %s deleted, revision %d".formatted(name, response.getRevision()));
     }
 
     private ApplyResponse delete(Session session) {

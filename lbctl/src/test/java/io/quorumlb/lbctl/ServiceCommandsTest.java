@@ -1,0 +1,196 @@
+package io.quorumlb.lbctl;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import io.quorumlb.lbctl.run.ExitCode;
+import java.io.IOException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/** Runs the service and VIP commands against a real {@code lbnode dev} cluster. Each test uses its own addresses. */
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ServiceCommandsTest {
+    @SuppressWarnings("NullAway.Init") // set before the tests
+    private RunningDevCluster cluster;
+
+    @BeforeAll
+    void start() throws IOException {
+        cluster = new RunningDevCluster(24300);
+        cluster.runUntil(
+                "segment create office 198.51.100.0/24 --prefix6 2001:db8:5::/64 --router 198.51.100.1"
+                        + " --gateway n1=198.51.100.251 --gateway n2=198.51.100.252 --gateway n3=198.51.100.253"
+                        + " --gateway n1=2001:db8:5::a --gateway n2=2001:db8:5::b --gateway n3=2001:db8:5::c",
+                created -> created.status() == 0);
+    }
+
+    @AfterAll
+    void stop() throws InterruptedException {
+        cluster.stop();
+    }
+
+    private CommandResult ok(String line) {
+        return cluster.run(line).endsWith(ExitCode.SUCCESS);
+    }
+
+    /** Repeats a read whose exit code also depends on the other services, or on a node that lags. */
+    private CommandResult eventually(String line) {
+        return cluster.runUntil(line, result -> result.status() == 0);
+    }
+
+    private static void assertShows(CommandResult result, String... patterns) {
+        for (String pattern : patterns) {
+            assertTrue(Pattern.compile(pattern).matcher(result.out()).find(), () -> pattern + " in " + result);
+        }
+    }
+
+    private static String find(CommandResult result, String pattern) {
+        Matcher found = Pattern.compile(pattern).matcher(result.out());
+        assertTrue(found.find(), result::toString);
+        return found.group(1);
+    }
+
+    @Test
+    void createServesWithSourceNatAndOneUndoRemovesEverything() {
+        CommandResult created = ok("service create shop 198.51.100.50:80 198.51.100.21:8080 far=203.0.113.7")
+                .says("see a node's address instead of the client's")
+                .says("--forwarding direct")
+                .says("service shop is serving: 2 of 2 members, VIP on n");
+
+        assertShows(created, "tcp 198.51.100.50:80 to 2 members, forwarding source-nat, tcp health check");
+        assertShows(ok("service list"), "shop +serving +2/2 .* source-nat +n\\d +tcp 198.51.100.50:80", "nat +\\(BGP\\)");
+        assertShows(ok("service show shop"), "owned by n\\d", "shop +far +203.0.113.7:80 ");
+        assertShows(ok("member explain shop/far"), "forwarding: source-nat, through router 198.51.100.1");
+        assertShows(eventually("pool plan shop"), "forwarding source-nat");
+        assertShows(eventually("cluster status"), "pools with forwarding source-nat: .*shop", "198.51.100.50 +office +n\\d");
+        assertShows(
+                eventually("trace tcp 198.51.100.9:40000 198.51.100.50:80"),
+                "n1 +shop +shop +\\d+ ",
+                "n\\d owns the VIP",
+                "forwarding source-nat");
+        assertShows(ok("pool member-setup shop"), "need no change", "198.51.100.252 \\(node n2");
+
+        ok("undo " + find(created, "created, revision (\\d+)"));
+        cluster.run("service show shop").endsWith(ExitCode.FAILURE).says("service 'shop' does not exist");
+        cluster.run("pool show shop").endsWith(ExitCode.FAILURE);
+    }
+
+    @Test
+    void repeatedCreateSucceedsButNeverChangesAnObject() {
+        String create = "service create again 198.51.100.51:80 --wait committed 198.51.100.22";
+        ok(create + " 198.51.100.23");
+        String before = ok("export").out();
+
+        assertShows(ok(create + " 198.51.100.23"), "service again exists already");
+        cluster.run(create).endsWith(ExitCode.FAILURE).says("the pool also has 198.51.100.23");
+        cluster.run(create + " 198.51.100.23 198.51.100.24")
+                .endsWith(ExitCode.FAILURE)
+                .says("member again/198.51.100.24 does not exist");
+        cluster.run(create + " 198.51.100.23 --fall 5")
+                .endsWith(ExitCode.FAILURE)
+                .says("service 'again' exists already with other settings");
+        // The example configuration has a pool 'web' and a listener 'smtp'.
+        cluster.run("service create web 198.51.100.52:80 198.51.100.22")
+                .endsWith(ExitCode.FAILURE)
+                .says("pool 'web' exists already");
+        cluster.run("service create smtp 198.51.100.52:25 198.51.100.22")
+                .endsWith(ExitCode.FAILURE)
+                .says("listener 'smtp' exists already");
+        assertShows(ok("service create other 198.51.100.52:80 198.51.100.22 --dry-run"), "3 changes would be");
+
+        assertEquals(before, ok("export").out());
+    }
+
+    @Test
+    @Tag("long")
+    void createReportsTheMemberThatIsDown() {
+        String create = "service create ill 198.51.100.53:80 a=198.51.100.25 b=198.51.100.26";
+        ok(create + " --wait committed");
+        ok("dev fail ill/b");
+        cluster.runUntil("service show ill", shown -> shown.out().matches("(?s).*degraded: 1 of 2.*seen by 3 of 3.*"));
+
+        // The default timeout, with which the command gives up on a member that all nodes see down.
+        cluster.runWithDefaultTimeout(create)
+                .endsWith(ExitCode.FAILURE)
+                .says("ill: b: ")
+                .says("service ill is degraded: 1 of 2 members");
+        ok("dev heal ill/b");
+        ok("service delete ill");
+    }
+
+    @Test
+    void directServiceOverUdpAndIpv6PointsToTheMemberSetup() {
+        String hint = "'lbctl pool member-setup dns' prints the commands";
+        CommandResult created = ok("service create dns [2001:db8:5::53]:53 2001:db8:5::21 --protocol udp --payload ping"
+                        + " --forwarding direct --connection-rate 500")
+                .says(hint);
+
+        assertShows(created, "forwarding direct, udp health check");
+        assertShows(ok("service show dns"), "2001-db8-5--21", "limit: 500 new connections");
+        assertShows(ok("member explain dns/2001-db8-5--21"), "\\[2001:db8:5::53\\]:53 at the member's MAC address");
+        assertShows(ok("pool member-setup dns"), "ip address replace 2001:db8:5::53/128 dev lo");
+        assertShows(
+                cluster.runUntil("listener stats dns", shown -> shown.out().contains("dns")), "replies of dns bypass");
+        ok("member create second [2001:db8:5::22]:53 --pool dns").says(hint);
+        assertShows(ok("monitor set dns --probe-address member"), "updated");
+        assertShows(ok("monitor show dns"), "monitor.address +member");
+        ok("service delete dns");
+    }
+
+    @Test
+    void deleteKeepsAPoolThatAnotherListenerUses() {
+        ok("service create twice 198.51.100.54:80 198.51.100.27:8080 198.51.100.27:8081 --wait committed");
+        ok("listener create twice-alt 198.51.100.54:81 --pool twice");
+
+        ok("service delete twice --dry-run");
+        ok("service delete twice").says("pool twice and its members stay, in use by listener twice-alt");
+        assertShows(ok("service delete twice-alt --dry-run"), "delete pool twice\n", "would be deleted");
+        assertShows(
+                ok("service delete twice-alt"),
+                "delete listener twice-alt",
+                "delete member twice/198.51.100.27_8081",
+                "service twice-alt deleted, revision");
+        cluster.run("service delete twice").endsWith(ExitCode.FAILURE).says("does not exist");
+    }
+
+    @Test
+    void segmentAndPoolOptionsChangeTheNewFields() {
+        ok("segment set office --add-source n1=198.51.100.241 --add-source n2=198.51.100.242 --router6 fe80::1");
+        ok("segment set office --remove-source 198.51.100.241");
+        cluster.run("segment set office --remove-source 198.51.100.241")
+                .endsWith(ExitCode.FAILURE)
+                .says("which has 198.51.100.242");
+        assertShows(ok("segment list -o wide"), "198.51.100.1, fe80::1 +n2=198.51.100.242 ");
+
+        ok("pool create modes --forwarding direct").says("member-setup modes");
+        assertShows(ok("pool list"), "modes .* direct\\n");
+        assertShows(ok("pool set modes --forwarding nat"), "forwarding direct -> ");
+        assertShows(ok("pool set modes --forwarding nat"), "no changes");
+    }
+
+    @Test
+    void moveAndRebalanceWaitForTheNewOwners() {
+        for (int i = 0; i < 3; i++) {
+            ok("service create spread%1$d 198.51.100.6%1$d:80 198.51.100.30 --wait committed".formatted(i));
+        }
+        for (int i = 0; i < 3; i++) {
+            String vip = "198.51.100.6" + i;
+            eventually("vip move %s n3".formatted(vip))
+                    .says("n3 answers for " + vip);
+        }
+        assertShows(ok("vip list"), "198.51.100.60 +office +n3 +answered +spread0");
+
+        String planned = find(ok("vip rebalance --dry-run"), "(\\S+): n3 -> ");
+        assertShows(ok("vip list"), planned + " +office +n3 ");
+        ok("vip rebalance");
+        assertShows(ok("vip list"), planned + " +office +n[12] +answered");
+        assertShows(ok("vip rebalance"), "already balanced");
+        cluster.run("vip move 10.99.0.10 n1").endsWith(ExitCode.FAILURE).says("BGP");
+        cluster.run("vip move 198.51.100.60 n9").endsWith(ExitCode.FAILURE).says("n9");
+    }
+}
