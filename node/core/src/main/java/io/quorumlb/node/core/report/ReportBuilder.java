@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.report;
 
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.ownership.NodeLink;
@@ -268,7 +269,14 @@ public final class ReportBuilder {
                 ? ""
                 : "no MAC address for %s"
                         .formatted(missing.stream()
-                                .map(member -> member.address().toString())
+                                .map(member -> unresolved(state.cluster().model(), member))
+                                .distinct()
                                 .toList());
+    }
+
+    /** Names the address that does not resolve: for a member behind a router, that is the router. */
+    private static String unresolved(Model model, ServedMember member) {
+        IpAddress nextHop = model.members().find(member.id()).map(model::nextHop).orElse(member.address());
+        return nextHop.equals(member.address()) ? nextHop.toString() : "router " + nextHop;
     }
 }
