@@ -1,16 +1,17 @@
 package io.quorumlb.lbctl;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.quorumlb.lbctl.run.ExitCode;
 import java.io.IOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Runs the service and VIP commands against a real {@code lbnode dev} cluster. Each test uses its own addresses. */
 @Tag("slow")
@@ -63,11 +64,15 @@ class ServiceCommandsTest {
                 .says("service shop is serving: 2 of 2 members, VIP on n");
 
         assertShows(created, "tcp 198.51.100.50:80 to 2 members, forwarding source-nat, tcp health check");
-        assertShows(ok("service list"), "shop +serving +2/2 .* source-nat +n\\d +tcp 198.51.100.50:80", "nat +\\(BGP\\)");
+        assertShows(
+                ok("service list"), "shop +serving +2/2 .* source-nat +n\\d +tcp 198.51.100.50:80", "nat +\\(BGP\\)");
         assertShows(ok("service show shop"), "owned by n\\d", "shop +far +203.0.113.7:80 ");
         assertShows(ok("member explain shop/far"), "forwarding: source-nat, through router 198.51.100.1");
         assertShows(eventually("pool plan shop"), "forwarding source-nat");
-        assertShows(eventually("cluster status"), "pools with forwarding source-nat: .*shop", "198.51.100.50 +office +n\\d");
+        assertShows(
+                eventually("cluster status"),
+                "pools with forwarding source-nat: .*shop",
+                "198.51.100.50 +office +n\\d");
         assertShows(
                 eventually("trace tcp 198.51.100.9:40000 198.51.100.50:80"),
                 "n1 +shop +shop +\\d+ ",
@@ -180,16 +185,18 @@ class ServiceCommandsTest {
         }
         for (int i = 0; i < 3; i++) {
             String vip = "198.51.100.6" + i;
-            eventually("vip move %s n3".formatted(vip))
-                    .says("n3 answers for " + vip);
+            eventually("vip move %s n3".formatted(vip)).says("n3 answers for " + vip);
         }
         assertShows(ok("vip list"), "198.51.100.60 +office +n3 +answered +spread0");
 
-        String planned = find(ok("vip rebalance --dry-run"), "(\\S+): n3 -> ");
+        // A node qualifies as an owner only once it has verified the new pools and the moves.
+        String planned = find(
+                cluster.runUntil("vip rebalance --dry-run", plan -> plan.out().contains("198.51.100.6")),
+                "(198.51.100.6\\d): n3 -> ");
         assertShows(ok("vip list"), planned + " +office +n3 ");
-        ok("vip rebalance");
-        assertShows(ok("vip list"), planned + " +office +n[12] +answered");
-        assertShows(ok("vip rebalance"), "already balanced");
+        String moved = find(ok("vip rebalance"), "(198.51.100.6\\d): n3 -> ");
+        assertShows(ok("vip list"), moved + " +office +n[12] +answered");
+        cluster.runUntil("vip rebalance", again -> again.out().equals("no move improves the balance\n"));
         cluster.run("vip move 10.99.0.10 n1").endsWith(ExitCode.FAILURE).says("BGP");
         cluster.run("vip move 198.51.100.60 n9").endsWith(ExitCode.FAILURE).says("n9");
     }

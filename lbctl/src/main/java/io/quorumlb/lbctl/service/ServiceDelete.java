@@ -1,8 +1,8 @@
 package io.quorumlb.lbctl.service;
 
-import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.NameList;
+import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -45,7 +45,9 @@ public final class ServiceDelete implements SessionCommand {
     private void show(ApplyResponse response, Page page) {
         response.getChangesList()
                 .forEach(change -> page.line(ApplyView.describe(
-                        page.width() == Page.Width.WIDE ? change : change.toBuilder().clearFields().build())));
+                        page.width() == Page.Width.WIDE
+                                ? change
+                                : change.toBuilder().clearFields().build())));
         page.line(
                 dryRun
                         ? "service %s would be deleted".formatted(name)

@@ -68,7 +68,7 @@ final class MoveOptions {
                                             dryRun ? " (dry run)" : ""));
         }
         if (moves.isEmpty()) {
-            page.line("the VIPs are already balanced");
+            page.line("no move improves the balance");
         }
     }
 

@@ -276,7 +276,8 @@ public final class ReportBuilder {
 
     /** Names the address that does not resolve: for a member behind a router, that is the router. */
     private static String unresolved(Model model, ServedMember member) {
-        IpAddress nextHop = model.members().find(member.id()).map(model::nextHop).orElse(member.address());
+        IpAddress nextHop =
+                model.members().find(member.id()).map(model::nextHop).orElse(member.address());
         return nextHop.equals(member.address()) ? nextHop.toString() : "router " + nextHop;
     }
 }
