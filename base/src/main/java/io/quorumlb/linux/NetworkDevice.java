@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param masterKind the type of that master
  * @param rewritesMac true for a bond in mode balance-tlb or balance-alb, which sends with several MAC addresses
  */
-public record NetworkDevice(
+record NetworkDevice(
         int index,
         String name,
         String kind,

@@ -34,6 +34,9 @@ class ArchitectureTest {
             "java.security",
             "java.nio.charset");
 
+    /** Deterministic classes in packages that also do I/O or depend on the platform. */
+    private static final List<String> PURE_JDK_CLASSES = List.of("java.nio.ByteBuffer", "java.util.zip.CRC32");
+
     /** Packages that the compiler uses for lambdas, records and pattern switches. */
     private static final List<String> COMPILER = List.of("java.lang.invoke", "java.lang.runtime");
 
@@ -106,6 +109,7 @@ class ArchitectureTest {
         }
         if (row.pure()) {
             return PURE_JDK.contains(used)
+                    || PURE_JDK_CLASSES.contains(target.getName())
                     || COMPILER.contains(used)
                     || row.libraries().contains(used);
         }

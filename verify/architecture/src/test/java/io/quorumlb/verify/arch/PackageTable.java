@@ -131,7 +131,7 @@ final class PackageTable {
         coreData("gateway.state", "report.state", "memo", "time");
         coreData("forwarding.state", "report.state", "memo", "time");
         coreData("gossip.state", "health.state", "report.state", "time");
-        coreData("network.state", "forwarding.state", "time");
+        coreData("network.state", "forwarding.state", "memo", "time");
         coreData("leader.state", "gossip.state", "health.state", "time");
         coreData("install.state", "network.state", "report.state", "memo", "time");
         coreData("state", CORE_DATA);
@@ -216,6 +216,9 @@ final class PackageTable {
                 .with(PROTOBUF);
         shell(
                         "node.probe",
+                        "linux",
+                        "ovs.neighbour",
+                        "ovs.packet",
                         "text",
                         "node.core",
                         "consensus.monitor",
@@ -256,6 +259,7 @@ final class PackageTable {
         shell(
                         "node.doctor",
                         "node.announce",
+                        "node.setup",
                         "node.core",
                         "consensus.log",
                         "consensus.model",
@@ -334,7 +338,7 @@ final class PackageTable {
                         "net")
                 .with(JACKSON);
         wiring("node.runtime");
-        wiring("node.cli").with("picocli");
+        wiring("node.cli").with("picocli", "com.google.rpc");
         shell("client", "proto.v1", "text").with(GRPC, PROTOBUF, "com.google.rpc");
         shell("client.manifest", "proto.v1", "text").with(PROTOBUF, "org.snakeyaml.engine");
         lbctl("run");
@@ -360,7 +364,16 @@ final class PackageTable {
         }
         lbctl("service", "listener", "member", "object", "option", "output", "run", "session");
         lbctl("node", "ca", "context", "file", "option", "output", "run", "session");
-        shell("lbctl.ca", "lbctl.file", "lbctl.option", "lbctl.output", "lbctl.run", "lbctl.session", "ca", "text")
+        shell(
+                        "lbctl.ca",
+                        "lbctl.file",
+                        "lbctl.option",
+                        "lbctl.output",
+                        "lbctl.run",
+                        "lbctl.session",
+                        "ca",
+                        "net",
+                        "text")
                 .with(PROTOBUF, "picocli");
         shell("lbctl", "lbctl", "ca", "text").with("picocli");
     }
