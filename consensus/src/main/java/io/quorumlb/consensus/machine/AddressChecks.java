@@ -27,14 +27,12 @@ final class AddressChecks {
     /** The first feature level at which a VIP may lie inside a segment, and node addresses are checked. */
     private static final int SINCE = 2;
 
-    private final ConfigTransaction transaction;
     private final ClusterState before;
     private final Model next;
     /** The first member with each address; filled when the first new VIP is checked. */
     private final SortedMap<IpAddress, Member> members = new TreeMap<>();
 
     private AddressChecks(ConfigTransaction transaction, Model next) {
-        this.transaction = transaction;
         this.before = transaction.before();
         this.next = next;
     }
