@@ -117,7 +117,8 @@ final class MixedVersionsIT {
         JsonNode pool = new ObjectMapper()
                 .readTree(lbctl(lab, OLD, "pool show web2 -o json"))
                 .at("/pools/0");
-        return pool.path("minEligible").asInt(1) + " "
+        // The API reports the default, 1, as 0.
+        return Math.max(1, pool.path("minEligible").asInt()) + " "
                 + pool.at("/monitor/rise").asInt();
     }
 
