@@ -311,10 +311,10 @@ final class WriteRequests {
 
     /** Returns a change of the members at one host, in the given pool or in all pools. */
     private ChangeMembersRequest.Builder changeMembers(String pool) {
-        String host = dice.pick(List.copyOf(model().members().values()))
-                .key()
-                .address()
-                .toString();
+        List<IpAddress> hosts = model().members().values().stream()
+                .map(member -> member.key().address())
+                .toList();
+        String host = (hosts.isEmpty() ? world.topology.key(1).address() : dice.pick(hosts)).toString();
         var request = ChangeMembersRequest.newBuilder()
                 .setSelector(MemberSelector.newBuilder().addHosts(host).setPool(dice.percent(30) ? pool : ""));
         return switch (dice.below(4)) {
