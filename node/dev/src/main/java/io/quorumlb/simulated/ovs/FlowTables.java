@@ -159,10 +159,11 @@ final class FlowTables {
     }
 
     List<Meter> meters(FlowKey key) {
-        return Stream.ofNullable(flows.get(key))
+        return Optional.ofNullable(flows.get(key)).stream()
                 .flatMap(entry -> actions(entry.flow))
-                .flatMap(action ->
-                        action instanceof Action.ToMeter(int id) ? Stream.ofNullable(meters.get(id)) : Stream.empty())
+                .flatMap(action -> action instanceof Action.ToMeter(int id)
+                        ? Optional.ofNullable(meters.get(id)).stream()
+                        : Stream.empty())
                 .flatMap(installed -> installed.meter().stream())
                 .toList();
     }
