@@ -82,8 +82,13 @@ final class MeteredNode implements AutoCloseable {
                     () -> List.of(
                             new NodeHealth(new NodeId("n1"), true, false, 0, ""),
                             new NodeHealth(new NodeId("n2"), false, false, 2, "link down")),
-                    () -> new TrackedConnections(
-                            new TreeMap<>(Map.of(7, 12L, new ConntrackZones.ByPoolId().udp(7), 3L))),
+                    () -> new TrackedConnections(new TreeMap<>(Map.of(
+                            7,
+                            12L,
+                            new ConntrackZones.ByPoolId().udp(7),
+                            3L,
+                            new ConntrackZones.ByPoolId().clientSide(),
+                            40L))),
                     () -> events,
                     () -> new LogStats(10, Duration.ofMillis(250), 4, Duration.ofMillis(500), 2, 3, 9),
                     () -> 1_700_000_000_250L));
