@@ -32,7 +32,6 @@ final class Shorthands {
             case "Pool.algorithm", "PoolUpgrade.algorithm" -> Optional.of(algorithm(field));
             case "Pool.monitor" -> Optional.of(monitorType());
             case "Segment.prefix" -> Optional.of(ipv6Prefix());
-            case "Segment.router" -> Optional.of(ipv6Router());
             case "Segment.gateways", "Segment.source_addresses" -> Optional.of(nodeAddress(field));
             case "Listener.vip" -> Optional.of(vipWithPorts());
             case "Listener.port" -> Optional.of(ports());
@@ -123,13 +122,6 @@ final class Shorthands {
                 "[0-9a-fA-F]*:[0-9a-fA-F:.]*/[0-9]+",
                 "an IPv6 prefix",
                 (text, segment) -> ((Segment.Builder) segment).setPrefix6(text.group()));
-    }
-
-    private static Shorthand ipv6Router() {
-        return new Shorthand(
-                "[0-9a-fA-F]*:[0-9a-fA-F:.]*",
-                "an IPv6 address",
-                (text, segment) -> ((Segment.Builder) segment).setRouter6(text.group()));
     }
 
     private static Shorthand nodeAddress(FieldDescriptor field) {

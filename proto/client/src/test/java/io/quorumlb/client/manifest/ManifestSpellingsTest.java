@@ -48,7 +48,7 @@ class ManifestSpellingsTest {
                     pools | guards: {settleMax: 0, min-generation-interval: 0s} | guards: {settleMaxMillis: 0, generationIntervalMillis: 0}
                     pools | name: a, monitor: null, slots: null | name: a
                     segments | prefix: "fd00::/64", gateways: ["n1=fd00::1"] | prefix6: 'fd00::/64', gateways: [{node: n1, address: 'fd00::1'}]
-                    segments | router: "fe80::1", source-addresses: [n1=10.0.0.2, n1=10.0.0.3] | router6: 'fe80::1', sourceAddresses: [{node: n1, address: '10.0.0.2'}, {node: n1, address: '10.0.0.3'}]
+                    segments | router6: "fe80::1", source-addresses: [n1=10.0.0.2, n1=10.0.0.3] | router6: 'fe80::1', sourceAddresses: [{node: n1, address: '10.0.0.2'}, {node: n1, address: '10.0.0.3'}]
                     pools | forwarding: source_nat, monitor: {probe-address: member} | forwarding: FORWARDING_SOURCE_NAT, monitor: {address: PROBE_ADDRESS_MEMBER}
                     pools | forwarding: source-nat | forwarding: FORWARDING_SOURCE_NAT
                     listeners | connection-rate: 500 | maxNewConnectionsPerSecond: 500
