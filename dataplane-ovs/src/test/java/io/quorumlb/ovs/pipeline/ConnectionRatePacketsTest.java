@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -90,10 +91,10 @@ public class ConnectionRatePacketsTest {
     }
 
     private static long dropped() throws DatapathException {
-        return FlowCounters.none()
+        return requireNonNull(FlowCounters.none()
                 .read(network.node(1).datapath().readBack(), _ -> true)
                 .totals()
-                .get(DROPS)
+                .get(DROPS))
                 .packets();
     }
 
@@ -111,7 +112,7 @@ public class ConnectionRatePacketsTest {
         IpAddress vip = FlatFixture.vip(family);
         network.node(1).install(FlatFixture.intent(1, List.of(), List.of()));
         network.node(1).install(intent(mode, family, protocol, 1));
-        Supplier<Boolean> stillOpen = open(client, vip, protocol, 40_000 + mode.ordinal());
+        Supplier<Boolean> stillOpen = open(client, vip, protocol, 40_000 + List.of(Forwarding.values()).indexOf(mode));
         long before = dropped();
         for (int round = 0; round < 20; round++) {
             assertTrue(stillOpen.get());

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -120,10 +121,10 @@ public class SegmentClientPacketsTest {
 
     private static long rejected(OvsDatapath node, int pool) throws DatapathException {
         lab.ovs().appctl("revalidator/purge");
-        return FlowCounters.none()
+        return requireNonNull(FlowCounters.none()
                 .read(node.readBack(), _ -> true)
                 .totals()
-                .get(new FlowCounterKey.Dropped(DropCause.NAT_NEIGHBOUR, 10, pool, 0))
+                .get(new FlowCounterKey.Dropped(DropCause.NAT_NEIGHBOUR, 10, pool, 0)))
                 .packets();
     }
 
@@ -180,10 +181,10 @@ public class SegmentClientPacketsTest {
             assertTrue(call(lab.router(), "tcp", outsider, vip, 80).contains(" 8081 " + outsider));
             var drops = new FlowCounterKey.Dropped(
                     DropCause.RATE_LIMIT, 9, DualStackFixture.pool(IpFamily.IPV4, Role.PORTS), 0);
-            assertTrue(FlowCounters.none()
+            assertTrue(requireNonNull(FlowCounters.none()
                             .read(node.readBack(), _ -> true)
                             .totals()
-                            .get(drops)
+                            .get(drops))
                             .packets()
                     > 0);
         }
@@ -224,7 +225,7 @@ public class SegmentClientPacketsTest {
     /** Gives the member a route to a host in the other segment that passes no node. */
     private static void routeBetweenSegments(Namespace member, IpAddress host) {
         Namespace client = lab.host(CLIENT_SEGMENT);
-        String device = "side" + host.family().ordinal();
+        String device = host.family() == IpFamily.IPV4 ? "side4" : "side6";
         MacAddress mac = MacAddress.parse("02:00:00:00:cc:01");
         member.connect(device, client, device);
         member.ip("link", "set", device, "up");
