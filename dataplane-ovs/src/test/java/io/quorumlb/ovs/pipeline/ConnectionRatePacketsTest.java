@@ -92,9 +92,9 @@ public class ConnectionRatePacketsTest {
 
     private static long dropped() throws DatapathException {
         return requireNonNull(FlowCounters.none()
-                .read(network.node(1).datapath().readBack(), _ -> true)
-                .totals()
-                .get(DROPS))
+                        .read(network.node(1).datapath().readBack(), _ -> true)
+                        .totals()
+                        .get(DROPS))
                 .packets();
     }
 
@@ -112,7 +112,8 @@ public class ConnectionRatePacketsTest {
         IpAddress vip = FlatFixture.vip(family);
         network.node(1).install(FlatFixture.intent(1, List.of(), List.of()));
         network.node(1).install(intent(mode, family, protocol, 1));
-        Supplier<Boolean> stillOpen = open(client, vip, protocol, 40_000 + List.of(Forwarding.values()).indexOf(mode));
+        Supplier<Boolean> stillOpen = open(
+                client, vip, protocol, 40_000 + List.of(Forwarding.values()).indexOf(mode));
         long before = dropped();
         for (int round = 0; round < 20; round++) {
             assertTrue(stillOpen.get());

@@ -122,9 +122,9 @@ public class SegmentClientPacketsTest {
     private static long rejected(OvsDatapath node, int pool) throws DatapathException {
         lab.ovs().appctl("revalidator/purge");
         return requireNonNull(FlowCounters.none()
-                .read(node.readBack(), _ -> true)
-                .totals()
-                .get(new FlowCounterKey.Dropped(DropCause.NAT_NEIGHBOUR, 10, pool, 0)))
+                        .read(node.readBack(), _ -> true)
+                        .totals()
+                        .get(new FlowCounterKey.Dropped(DropCause.NAT_NEIGHBOUR, 10, pool, 0)))
                 .packets();
     }
 
@@ -182,9 +182,9 @@ public class SegmentClientPacketsTest {
             var drops = new FlowCounterKey.Dropped(
                     DropCause.RATE_LIMIT, 9, DualStackFixture.pool(IpFamily.IPV4, Role.PORTS), 0);
             assertTrue(requireNonNull(FlowCounters.none()
-                            .read(node.readBack(), _ -> true)
-                            .totals()
-                            .get(drops))
+                                    .read(node.readBack(), _ -> true)
+                                    .totals()
+                                    .get(drops))
                             .packets()
                     > 0);
         }

@@ -98,19 +98,21 @@ final class MixedVersionsIT {
         lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.ALL, WRITE);
     }
 
-    /** The new lbctl changes several fields or members in one revision, through a new node and the released one. */
+    /** The new lbctl changes several fields or members in one revision. */
     private static void compoundWritesThroughBoth(Lab lab) {
         for (String node : List.of(NEW.getFirst(), OLD)) {
             lbctl(lab, node, "pool set web2 --min-eligible 2 --rise 3");
             assertEquals("2 3", minEligibleAndRise(lab));
             lbctl(lab, node, "pool set web2 --min-eligible 1 --rise 2");
             assertEquals("1 2", minEligibleAndRise(lab));
-
-            lbctl(lab, node, "member drain --host 10.20.0.2 --host fd00:20::2");
-            lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.WITHOUT_BE1, WRITE);
-            lbctl(lab, node, "member enable --host 10.20.0.2 --host fd00:20::2");
-            lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.ALL, WRITE);
         }
+
+        // A released node lacks the RPC for bulk changes, but applies their entries and commits them as the leader.
+        String node = NEW.getFirst();
+        lbctl(lab, node, "member drain --host 10.20.0.2 --host fd00:20::2");
+        lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.WITHOUT_BE1, WRITE);
+        lbctl(lab, node, "member enable --host 10.20.0.2 --host fd00:20::2");
+        lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.ALL, WRITE);
     }
 
     private static String minEligibleAndRise(Lab lab) {
