@@ -21,7 +21,7 @@ class SystemctlTest {
         Path program = Files.writeString(directory.resolve("systemctl"), "#!/bin/sh\necho \"$@\" >&2\nexit 5\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         var failure = assertThrows(IOException.class, () -> new Systemctl(program.toString()).reload("a.service"));
-        assertEquals(program + " exited with 5: --no-block --no-ask-password reload a.service", failure.getMessage());
+        assertEquals(program + " exited with 5: --no-ask-password --no-block reload a.service", failure.getMessage());
     }
 
     @Test
