@@ -73,7 +73,8 @@ class SharedLinkTest {
     private String hostState() {
         return shell(
                 lab.host,
-                "ip -brief address show dev lan0 scope global | sed 's/ff02[^ ]* //g'; ip route; ip -6 route;"
+                "ip -brief address show dev lan0 scope global | sed 's/ff02[^ ]* //g';"
+                        + " { ip route; ip -6 route; } | grep -v 'dev lb-probe';"
                         + " ethtool -k lan0; nft -s list ruleset; cat /sys/class/net/lan0/flags");
     }
 
