@@ -66,7 +66,7 @@ public final class EmulatedMachine {
         }
     }
 
-    /** Copies the libraries into one folder: each folder that the machine sees costs it a moment. */
+    /** Copies the libraries into one directory, because each shared directory slows down the virtual machine. */
     private static String classPath(Path libraries) throws IOException {
         var path = new StringJoiner(File.pathSeparator);
         String given = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));

@@ -22,7 +22,7 @@ final class VipChecks {
 
     private static final Duration PERIOD = Duration.ofMillis(250);
 
-    /** What decides who answers for a VIP. */
+    /** The inputs that determine which node answers for a VIP. */
     private record Committed(Optional<VipOwner> owner, boolean withdrawn) {
         static Committed of(ClusterState state, IpAddress vip) {
             return new Committed(
