@@ -46,9 +46,6 @@ final class PathPrediction {
 
     private static PacketPath pathThrough(
             SwitchIntent intent, ServedListener listener, ServedPool pool, int set, SlotTable table, Tuple tuple) {
-        if (SegmentClientFlows.rejects(intent, pool, tuple.source())) {
-            return dropped(OptionalInt.of(listener.id()), OptionalInt.of(set), SegmentClientFlows.REJECTION);
-        }
         int slot = SlotFormula.slot(
                 intent.slotFunction(),
                 listener.hash(),

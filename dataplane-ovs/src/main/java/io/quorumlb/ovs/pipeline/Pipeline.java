@@ -168,7 +168,7 @@ public final class Pipeline {
                 listener.fallsBackTo(pool.id())
                         ? SlotFunctions.fallback(intent.slotFunction(), pool, listener)
                         : SlotFunctions.flow(intent.slotFunction(), pool, listener)));
-        SegmentClientFlows.addRejections(intent, pool, flows);
+        SegmentClientFlows.addRejection(intent, pool, flows);
         SlotSets.add(pool, listeners, flows);
         HandoverFlows.add(pool, listeners, intent.datapath(), intent.zones(), flows);
         flowsOf(pool.forwarding()).addPool(pool, listeners);

@@ -1,37 +1,29 @@
 package io.quorumlb.ovs.pipeline;
 
 import io.quorumlb.net.Forwarding;
-import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Instruction;
-import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
 import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
-import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
-import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
 
 /**
  * Handles a member or another host in a segment that calls a VIP. A {@code source_nat} or {@code direct} pool serves
  * it. A {@code nat} pool rejects it, because no node can translate the reply: a member in the client's subnet sends it
  * directly, and the nodes send all other replies to the router.
+ *
+ * <p>A request that comes through the router is never rejected, whatever its source: the members may route the replies
+ * through a gateway by policy.
  */
 final class SegmentClientFlows {
-    /** The reason that a trace gives. */
-    static final String REJECTION =
-            "the client is in a segment, which a nat pool cannot serve; use forwarding source_nat or direct";
-
     private static final int ICMP = 860;
     /** Above the flow that takes all other packets from a segment for replies. */
     private static final int VIP = 850;
 
-    private static final int REJECT_BY_PORT = 201;
-    private static final int REJECT_BY_ADDRESS = 200;
+    private static final int REJECT = 201;
 
     /** In {@code reg14}: the packet arrived in a segment, and the VIP is elsewhere. */
     private static final int FROM_SEGMENT = 1;
@@ -68,48 +60,15 @@ final class SegmentClientFlows {
         }
     }
 
-    /** Adds the table 10 flows that reject the clients of a {@code nat} pool: by their port, or through the router. */
-    static void addRejections(SwitchIntent intent, ServedPool pool, FlowList flows) {
-        if (!rejects(intent, pool)) {
-            return;
-        }
-        long cookie = Cookie.of(Cookie.Kind.NAT_NEIGHBOUR, pool.id(), 0);
-        Match ofPool = SlotSets.ofPool(pool.id());
-        flows.add(
-                PipelineTable.SLOT_FUNCTION,
-                REJECT_BY_PORT,
-                ofPool.with(Field.REG14, FROM_SEGMENT, FROM_SEGMENT),
-                cookie,
-                SlotSets.rejection());
-        for (InterfacePrefix network : memberNetworks(intent, pool)) {
-            Match ip =
-                    Headers.ip(network.address().family()).with(ofPool.terms().getFirst());
+    /** Adds the table 10 flow with which a {@code nat} pool rejects the requests that arrived in a segment. */
+    static void addRejection(SwitchIntent intent, ServedPool pool, FlowList flows) {
+        if (intent.segmentClients() && pool.forwarding() == Forwarding.NAT) {
             flows.add(
                     PipelineTable.SLOT_FUNCTION,
-                    REJECT_BY_ADDRESS,
-                    Headers.fromNetwork(ip, network),
-                    cookie,
+                    REJECT,
+                    SlotSets.ofPool(pool.id()).with(Field.REG14, FROM_SEGMENT, FROM_SEGMENT),
+                    Cookie.of(Cookie.Kind.NAT_NEIGHBOUR, pool.id(), 0),
                     SlotSets.rejection());
         }
-    }
-
-    /** Returns true if the pool rejects a client with this address. */
-    static boolean rejects(SwitchIntent intent, ServedPool pool, IpAddress client) {
-        return rejects(intent, pool)
-                && memberNetworks(intent, pool).stream().anyMatch(network -> network.contains(client));
-    }
-
-    private static boolean rejects(SwitchIntent intent, ServedPool pool) {
-        return intent.segmentClients() && pool.forwarding() == Forwarding.NAT;
-    }
-
-    private static SortedSet<InterfacePrefix> memberNetworks(SwitchIntent intent, ServedPool pool) {
-        SortedSet<InterfacePrefix> networks = new TreeSet<>();
-        for (ServedMember member : pool.members()) {
-            Optional.ofNullable(intent.segments().get(member.segment()))
-                    .map(segment -> segment.prefixes().get(member.address().family()))
-                    .ifPresent(networks::add);
-        }
-        return networks;
     }
 }

@@ -95,7 +95,8 @@ public final class TraceReader {
         return switch (kind) {
             case FAIL_CLOSE -> "the slot has no owner";
             case REJECT -> "the pool is empty and the listener rejects the client";
-            case NAT_NEIGHBOUR -> SegmentClientFlows.REJECTION;
+            case NAT_NEIGHBOUR ->
+                "the client is in a segment, which a nat pool cannot serve; use forwarding source_nat or direct";
             case DIRECT_REPLY, PROBE, PROBE_ERROR, CONNECTION_RATE -> "the matching flow has no output";
             case UNKNOWN_PORT -> "no listener on the VIP matches";
             case MALFORMED -> "the packet lacks the ports of its protocol";

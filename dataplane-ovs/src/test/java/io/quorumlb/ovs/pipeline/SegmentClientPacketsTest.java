@@ -148,21 +148,27 @@ public class SegmentClientPacketsTest {
 
     @ParameterizedTest
     @EnumSource
-    void aNatPoolRejectsANeighbourThatCallsThroughTheRouter(IpFamily family) throws Exception {
+    void aNatPoolServesANeighbourThroughTheRouterIfRepliesAreRoutedByPolicy(IpFamily family) throws Exception {
         IpAddress neighbour = DualStackFixture.address(family, 30, 77);
-        IpAddress outsider = DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1);
         IpAddress vip = DualStackFixture.vip(family, 3);
         lab.router().ip("address", "add", neighbour.toString(), "dev", "lo");
+        String option = family == IpFamily.IPV4 ? "-4" : "-6";
+        for (int segment : List.of(20, 30)) {
+            String gateway =
+                    DualStackFixture.gateways(family, segment).getFirst().toString();
+            lab.host(segment).ip(option, "route", "add", "default", "via", gateway, "table", "100");
+            lab.host(segment).ip(option, "rule", "add", "to", neighbour.toString(), "table", "100");
+        }
         try (OvsDatapath node = lab.datapath()) {
             PoolChanges.install(node, intent());
-            assertEquals(FlatHost.REFUSED, call(lab.router(), "tcp", neighbour, vip, 80));
-            assertTrue(call(lab.router(), "tcp", outsider, vip, 80).contains(" 8081 " + outsider));
+            String response = call(lab.router(), "tcp", neighbour, vip, 80);
+            assertTrue(response.contains(" 8081 " + neighbour), response);
         }
         var tuple = new Tuple(neighbour, vip, Tuple.TCP, 40_000, 80);
         var bridge = new OvsBridge(directory, PrivateSwitch.BRIDGE, Duration.ofMinutes(1), Duration.ofMinutes(1));
         PacketPath traced = new PacketTracer(bridge).trace(intent(), tuple);
         assertTrue(traced.agrees(PacketPath.predicted(intent(), tuple)), traced.toString());
-        assertTrue(traced.drop().endsWith(SegmentClientFlows.REJECTION), traced.drop());
+        assertEquals("", traced.drop());
     }
 
     @Test

@@ -91,7 +91,7 @@ class AdmissionTest {
         assertEquals(1, findings(FindingCode.NAT_NEIGHBOUR).size());
         assertTrue(StateFindings.of(n1.state(), cluster.now().plus(Duration.ofMinutes(11))).stream()
                 .noneMatch(finding -> finding.code() == FindingCode.NAT_NEIGHBOUR));
-        assertEquals(3, rejections(n1).size(), "one flow for the segments' ports, and one for each prefix");
+        assertEquals(1, rejections(n1).size(), "one flow for the ports of all segments");
     }
 
     @Test
