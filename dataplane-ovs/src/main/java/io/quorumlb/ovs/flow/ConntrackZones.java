@@ -27,10 +27,7 @@ public sealed interface ConntrackZones {
         return announced() + 2;
     }
 
-    /**
-     * Returns the zone of source NAT connections between clients and VIPs. This zone and the next two are also those of
-     * the highest pool IDs, whose entries have other keys.
-     */
+    /** Returns the zone of source NAT connections between clients and VIPs. */
     int clientSide();
 
     /** Returns the zone of source NAT connections between source addresses and members. */
@@ -48,7 +45,8 @@ public sealed interface ConntrackZones {
 
     /**
      * The layout of a node without a configured range. It spans all zones, and so collides with OVN, which counts from
-     * 1 too.
+     * 1 too. The zones of source NAT and of rate limits are also those of a few high pool IDs, whose entries have other
+     * keys.
      */
     record ByPoolId() implements ConntrackZones {
         @Override
@@ -83,14 +81,15 @@ public sealed interface ConntrackZones {
     }
 
     /**
-     * A configured range: three zones for shared member ports, then two for each pool ID. IDs beyond the range wrap
-     * around, so two pools can share their zones.
+     * A configured range: three zones for shared member ports, two for each pool ID, and at the end three for rate
+     * limits and source NAT. IDs beyond the range wrap around, so two pools can share their zones.
      *
      * @param first lowest zone, at least 1
      * @param last highest zone, at most 65535
      */
     record Range(int first, int last) implements ConntrackZones {
         private static final int SHARED_PORT_ZONES = 3;
+        private static final int TRAILING_ZONES = 3;
         private static final int SIZE_MIN = 100;
 
         /** Checks the bounds and the size. */
@@ -118,7 +117,7 @@ public sealed interface ConntrackZones {
 
         @Override
         public int tcp(int poolId) {
-            int pools = (last - first + 1 - SHARED_PORT_ZONES) / 2;
+            int pools = (last - first + 1 - SHARED_PORT_ZONES - TRAILING_ZONES) / 2;
             return first + SHARED_PORT_ZONES + 2 * Math.floorMod(poolId - 1, pools);
         }
 

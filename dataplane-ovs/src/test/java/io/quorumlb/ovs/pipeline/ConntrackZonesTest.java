@@ -80,10 +80,10 @@ class ConntrackZonesTest {
     }
 
     @Test
-    void everyPoolIdMapsIntoTheRange() {
+    void everyPoolIdMapsBetweenTheSharedZonesOfTheRange() {
         for (ConntrackZones zones : List.of(HIGH, new ConntrackZones.Range(65_435, 65_535))) {
             for (int pool = 1; pool <= 65_535; pool++) {
-                assertTrue(zones.tcp(pool) > zones.established() && zones.contains(zones.udp(pool)));
+                assertTrue(zones.tcp(pool) > zones.established() && zones.udp(pool) < zones.admitted(), "pool " + pool);
             }
         }
         for (String wrong : List.of("0-500", "500-100", "100-198", "60000-65536", "40000", "-1-500")) {
