@@ -1,8 +1,8 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.flow.Action;
-import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.Instruction;
@@ -18,6 +18,9 @@ import java.util.TreeMap;
  * Table 9: limits a listener's new connections per second with a meter. A TCP connection is new with its SYN. A UDP flow
  * is new while conntrack does not know it, and is recorded once the meter has passed a datagram. All other packets
  * bypass the meter.
+ *
+ * <p>With source NAT, only packets of unknown connections reach this table. Each of them takes a source port, so TCP
+ * passes the meter whatever its flags.
  */
 public final class ConnectionRateFlows {
     private static final int LOOKUP = 130;
@@ -30,7 +33,7 @@ public final class ConnectionRateFlows {
     /** In {@code reg14}. The conntrack state cannot show this, because source NAT may have tracked the packet. */
     private static final int LOOKED_UP = 1 << 1;
 
-    /** In the conntrack mark. A handover, whose zone this can be in a small range of zones, does not use the bit. */
+    /** In the conntrack mark. A handover, which can have the same zone, does not use the bit. */
     private static final long ADMITTED = 1L << 28;
 
     private final ServedListener listener;
@@ -66,14 +69,16 @@ public final class ConnectionRateFlows {
     }
 
     /** Adds the flows of a listener that has a limit. */
-    static void add(ServedListener listener, ConntrackZones zones, FlowList flows) {
+    static void add(SwitchIntent intent, ServedListener listener, FlowList flows) {
         var rate = new ConnectionRateFlows(listener, flows);
         Action meter = new Action.ToMeter(meterOf(listener.id()));
         if (listener.traffic().transport().orElse(Protocol.TCP) == Protocol.TCP) {
-            rate.pass(NEW, rate.packets(Protocol.TCP).with(Field.TCP_FLAGS, SYN, SYN | ACK), meter);
+            Match tcp = rate.packets(Protocol.TCP);
+            boolean tracked = intent.forwardingOf(listener) == Forwarding.SOURCE_NAT;
+            rate.pass(NEW, tracked ? tcp : tcp.with(Field.TCP_FLAGS, SYN, SYN | ACK), meter);
         }
         if (listener.matchesUdp()) {
-            rate.addUdp(zones.admitted(), meter);
+            rate.addUdp(intent.zones().admitted(), meter);
         }
         rate.pass(OTHER, Match.of().with(Field.REG3, listener.id()));
     }

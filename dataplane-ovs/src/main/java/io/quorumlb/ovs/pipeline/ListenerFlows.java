@@ -63,7 +63,7 @@ final class ListenerFlows {
             SwitchIntent intent, ServedListener listener, SortedMap<Integer, Integer> depths, FlowList flows) {
         listener(listener, instructions(intent, listener), depths.getOrDefault(listener.id(), 0), flows);
         if (listener.connectionRate() > 0) {
-            ConnectionRateFlows.add(listener, intent.zones(), flows);
+            ConnectionRateFlows.add(intent, listener, flows);
         }
     }
 
