@@ -77,6 +77,21 @@ class HashFingerprintTest {
     }
 
     @Test
+    void aFailedMeasurementOfTheDatapathHashIsRetried() {
+        var cluster = SimCluster.converged();
+        cluster.log.operator(new Command.SetSlotFunction(SlotFunction.DP_HASH));
+        NodeDriver node = cluster.node(ClusterFixture.N3);
+        node.ovs.fingerprint = TABLE_ONLY;
+        node.ovs.reachable = false;
+        cluster.run(Duration.ofSeconds(3));
+        node.ovs.reachable = true;
+        cluster.until(() -> outOfService(cluster), Duration.ofSeconds(20));
+
+        node.ovs.fingerprint = Fingerprint.predicted();
+        cluster.until(() -> !outOfService(cluster), Duration.ofSeconds(30));
+    }
+
+    @Test
     void aClusterThatHasNeverForwardedTakesTheBetterFunctionByItself() {
         var cluster = SimCluster.started();
         cluster.log.elect(ClusterFixture.N1);

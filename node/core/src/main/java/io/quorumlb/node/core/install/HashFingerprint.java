@@ -42,6 +42,9 @@ public final class HashFingerprint {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RETRY = Duration.ofSeconds(5);
+    /** For a missing hash that the cluster does not use. The switch is serving, and a measurement costs it CPU time. */
+    private static final Duration SLOW_RETRY = Duration.ofSeconds(30);
+
     private static final Duration PREPARE_RETRY = Duration.ofSeconds(1);
     private static final MacAddress PLACEHOLDER_MAC = new MacAddress(0x0200_0000_0001L);
 
@@ -65,7 +68,9 @@ public final class HashFingerprint {
                     fingerprint.datapathError().isEmpty() ? "" : " reason=\"" + fingerprint.datapathError() + "\"");
             step.dirty = true;
         }
-        step.fingerprint = step.fingerprint.taken(fingerprint, step.now, step.now.plus(RETRY));
+        boolean harmless = fingerprint.datapath().isEmpty()
+                && fingerprint.supports(step.log.cluster().slotFunction());
+        step.fingerprint = step.fingerprint.taken(fingerprint, step.now, step.now.plus(harmless ? SLOW_RETRY : RETRY));
     }
 
     public static void onFailed(StepContext step, long number, String reason) {

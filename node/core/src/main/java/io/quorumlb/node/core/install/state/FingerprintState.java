@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param number the number of the last request
  * @param inFlight true while that request is in flight
  * @param tryAt the earliest time of the next request, which is also the timeout of the current one
- * @param needed true if the running switch has not been fingerprinted
+ * @param needed true if the running switch has no complete fingerprint
  * @param problem the error of the last attempt or the mismatch; empty if there is neither
  * @param comparedInputs the inputs of the last comparison
  */
@@ -49,12 +49,13 @@ public record FingerprintState(
                 .build();
     }
 
+    /** Records a result. One without the datapath hash is measured again, because a busy host can cause that. */
     public FingerprintState taken(Fingerprint fingerprint, MonotonicTime now, MonotonicTime next) {
         return with().known(Optional.of(fingerprint))
                 .knownSince(knownSince.or(() -> Optional.of(now)))
                 .inFlight(false)
                 .tryAt(next)
-                .needed(false)
+                .needed(fingerprint.datapath().isEmpty())
                 .build();
     }
 
