@@ -4,8 +4,8 @@ package io.quorumlb.net;
  * The network between a node's host and its own switch, through which the node probes the members of {@code direct}
  * pools. The host calls a stand-in address, and the switch sends the packet to a VIP at a member's MAC address.
  *
- * <p>The addresses cannot hide a real network. No network uses 0.0.0.0/8 (RFC 1122, 3.2.1.3), yet Linux accepts it on
- * an interface since 5.3. The IPv6 prefix is a unique local one with a random global ID (RFC 4193).
+ * <p>The addresses must not hide a real network. The IPv4 prefix, 254.176.0.0/12, lies near the end of the reserved
+ * 240.0.0.0/4 (RFC 1112, 4). The IPv6 prefix is a unique local one with a random global ID (RFC 4193).
  */
 public final class ProbeNetwork {
     /** The name of the switch's internal port. */
@@ -14,7 +14,7 @@ public final class ProbeNetwork {
     /** The number of stand-in addresses per family. */
     public static final int STAND_INS = (1 << 20) - 16;
 
-    private static final int IPV4_NETWORK = 80 << 16;
+    private static final int IPV4_NETWORK = 254 << 24 | 176 << 16;
     private static final int IPV4_LENGTH = 12;
     private static final long IPV6_NETWORK = 0xfd9c_71b3_e8a4_0000L;
     private static final int IPV6_LENGTH = 64;

@@ -108,9 +108,9 @@ final class ReceivedPacket {
     private static boolean isUnicastHost(byte[] address) {
         int first = Byte.toUnsignedInt(address[0]);
         if (address.length == 4) {
-            return first == 0
-                    ? ProbeNetwork.host(IpFamily.IPV4).contains(IpAddress.ofBytes(address))
-                    : first != LOOPBACK_IPV4 && first < MULTICAST_IPV4;
+            return first < MULTICAST_IPV4
+                    ? first != 0 && first != LOOPBACK_IPV4
+                    : ProbeNetwork.host(IpFamily.IPV4).contains(IpAddress.ofBytes(address));
         }
         // Also exclude the unspecified and the loopback address.
         boolean high = false;

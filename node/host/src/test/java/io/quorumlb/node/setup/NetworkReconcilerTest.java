@@ -104,7 +104,8 @@ class NetworkReconcilerTest {
                     assertTrue(good.contains("10.10.0.11/24") && good.contains("quorumlb_guard"), good);
 
                     assertTrue(
-                            good.contains(" 0.80.0.1/12 fd9c:71b3:e8a4::1/64") && good.contains("without ARP"), good);
+                            good.contains(" 254.176.0.1/12 fd9c:71b3:e8a4::1/64") && good.contains("without ARP"),
+                            good);
 
                     machine.ip("link", "set", "lb-probe", "arp", "on");
                     machine.run("nft", "flush", "ruleset");
