@@ -79,10 +79,18 @@ final class ConfigurationWizard {
         }
     }
 
-    private static void requireUnused(Path file) throws IOException {
-        if (isUsed(file)) {
-            throw new IOException("%s already exists and was not changed: choose another file".formatted(file));
+    /** Fails if the file exists, unless it is the package's unedited example. */
+    static void requireUnused(Path file) throws IOException {
+        if (!isUsed(file)) {
+            return;
         }
+        String remedy = "choose another file";
+        try {
+            var _ = ConfigurationFile.load(file);
+        } catch (ConfigurationException _) {
+            remedy = "correct the errors that 'lbnode --check %s' lists, or %s".formatted(file, remedy);
+        }
+        throw new IOException("%s already exists and was not changed: %s".formatted(file, remedy));
     }
 
     /** Writes the file. The caller prints the next steps. */

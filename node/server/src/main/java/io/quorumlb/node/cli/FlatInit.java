@@ -74,13 +74,17 @@ final class FlatInit {
         SortedMap<NodeId, Port> absent = wait.await();
         wait.report(absent);
         Optional<Segment> segment = node.pendingSegment();
-        if (absent.isEmpty() || !authority.exists()) {
+        if (absent.isEmpty()) {
             return ExitCode.OK;
         }
-        if (segment.isPresent()) {
+        if (segment.isEmpty()) {
+            out.println("To add a reinstalled host again: lbctl node replace ID --address ADDRESS");
+        } else if (authority.exists()) {
             invite(node, segment.get(), absent, wait.addresses(absent));
         } else {
-            out.println("To add a reinstalled host again: lbctl node replace ID --address ADDRESS");
+            out.printf(
+                    "For a new token, run 'lbnode init' on the first host, which needs the CA in %s.%n",
+                    authority.directory());
         }
         return ExitCode.OK;
     }

@@ -8,14 +8,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.config.NodeConfiguration;
-import io.quorumlb.proto.v1.ApplyRequest;
-import io.quorumlb.proto.v1.ControlServiceGrpc;
-import io.quorumlb.proto.v1.Gateway;
 import io.quorumlb.proto.v1.JoinOffer;
-import io.quorumlb.proto.v1.ListSegmentsRequest;
-import io.quorumlb.proto.v1.ListSegmentsResponse;
-import io.quorumlb.proto.v1.Site;
-import io.quorumlb.proto.v1.WriteOptions;
 import io.quorumlb.text.Pem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +17,6 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -139,62 +131,22 @@ record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unu
                 wait.requireOpen(address);
             }
         }
-        if (node.pendingSegment().isEmpty()) {
-            ensureGateways(node, wait);
-        }
+        ensureGateways(node, wait);
         wait.report(wait.await());
         return ExitCode.OK;
     }
 
-    /** Commits the unused addresses as the gateways of an added node, unless it has gateways. */
+    /** Gives an added node the unused addresses as its gateways, unless it has some. */
     private void ensureGateways(FlatNode node, ClusterWait wait) throws IOException, InterruptedException {
         NodeId self = node.configuration().self();
-        Segment segment =
-                ModelCodec.fromWire(wait.retry(() -> ownSegment(node, wait)).getSegments(0));
-        if (!segment.gateways(self).isEmpty()) {
-            if (!segment.gateways(self).containsAll(unused)) {
-                environment
-                        .out()
-                        .printf("warning: --unused is ignored; node %s has %s%n", self, segment.gateways(self));
-            }
-            return;
-        }
-        requireUnused(link(node.configuration().address(), segment), segment);
-        // The admission of a node causes an election, which can fail a write or hide its outcome.
-        var _ = wait.retry(() -> {
-            ListSegmentsResponse listed = ownSegment(node, wait);
-            var changed = listed.getSegments(0).toBuilder();
-            if (changed.getGatewaysList().stream()
-                    .noneMatch(gateway -> gateway.getNode().equals(self.value()))) {
-                unused.forEach(address -> changed.addGateways(
-                        Gateway.newBuilder().setNode(self.value()).setAddress(address.toString())));
-            }
-            return node.api()
-                    .call(
-                            ControlServiceGrpc.getApplyMethod(),
-                            ApplyRequest.newBuilder()
-                                    .setSite(Site.newBuilder().addSegments(changed))
-                                    .setOptions(WriteOptions.newBuilder().setExpectedRevision(listed.getRevision()))
-                                    .build());
-        });
-    }
-
-    /** Reads the segment of the node's shared link. */
-    private static ListSegmentsResponse ownSegment(FlatNode node, ClusterWait wait) throws IOException {
-        NodeConfiguration configuration = node.configuration();
-        String name = configuration.segments().entrySet().stream()
-                .filter(segment ->
-                        segment.getValue().equals(configuration.uplink().attachment()))
-                .map(Map.Entry::getKey)
-                .findFirst()
-                .orElseThrow();
-        try {
-            return node.api()
-                    .call(
-                            ControlServiceGrpc.getListSegmentsMethod(),
-                            ListSegmentsRequest.newBuilder().setName(name).build());
-        } catch (IOException e) {
-            throw new IOException("%s; if that lasts, %s".formatted(e.getMessage(), wait.allow("this host")), e);
+        var committed = new CommittedSegment(node, wait);
+        Optional<Segment> pending = node.pendingSegment();
+        Segment segment = pending.isPresent() ? pending.get() : committed.read();
+        if (segment.gateways(self).isEmpty()) {
+            requireUnused(link(node.configuration().address(), segment), segment);
+            committed.addGateways(unused);
+        } else if (!segment.gateways(self).containsAll(unused)) {
+            environment.out().printf("warning: --unused is ignored; node %s has %s%n", self, segment.gateways(self));
         }
     }
 }

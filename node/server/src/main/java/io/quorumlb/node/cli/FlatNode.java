@@ -12,10 +12,12 @@ import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.ConfigurationTemplate;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.runtime.InitialSegment;
+import io.quorumlb.node.setup.SharedLink;
 import io.quorumlb.proto.v1.JoinOffer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,14 +28,28 @@ record FlatNode(Environment environment, Path file, NodeConfiguration configurat
     static Optional<FlatNode> existing(Environment environment, Path file) {
         try {
             return Optional.of(ConfigurationFile.load(file))
-                    .filter(configuration -> configuration.uplink().attachment().shared())
+                    .filter(configuration -> segmentOfUplink(configuration).isPresent())
                     .map(configuration -> new FlatNode(environment, file, configuration));
         } catch (ConfigurationException _) {
             return Optional.empty();
         }
     }
 
-    /** Returns the configuration for the node of an offer, without writing anything. */
+    /** Only a shared link can be both uplink and segment. */
+    private static Optional<String> segmentOfUplink(NodeConfiguration configuration) {
+        return configuration.segments().entrySet().stream()
+                .filter(segment ->
+                        segment.getValue().equals(configuration.uplink().attachment()))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    /** Returns the name of the segment that describes the flat network. */
+    String segmentName() {
+        return segmentOfUplink(configuration).orElseThrow();
+    }
+
+    /** Checks that this host can be the node of an offer, and returns its configuration without writing anything. */
     static ConfigurationWizard.PendingFile prepare(
             Environment environment, Path file, Path access, JoinOffer offer, FlatLink link) throws IOException {
         Segment segment = ModelCodec.fromWire(offer.getSegment());
@@ -51,6 +67,10 @@ record FlatNode(Environment environment, Path file, NodeConfiguration configurat
                         link.name(),
                         routers,
                         access));
+        Optional<String> obstacle = environment.control().obstacle(new SharedLink(segment.name(), link.name()));
+        if (obstacle.isPresent()) {
+            throw new IOException("nothing was changed: " + obstacle.get());
+        }
         Path log = environment.resolve(pending.configuration().log());
         if (offer.getBootstrap() && StoppedLog.exists(log)) {
             throw new IOException(

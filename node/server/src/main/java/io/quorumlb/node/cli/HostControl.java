@@ -3,9 +3,11 @@ package io.quorumlb.node.cli;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.node.setup.SharedLink;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /** The steps of {@code init} and {@code join} that use the host's network and services. They need root. */
@@ -26,6 +28,9 @@ interface HostControl {
      */
     SortedMap<IpAddress, MacAddress> resolve(String interfaceName, SortedMap<IpAddress, IpAddress> senders)
             throws IOException;
+
+    /** Returns the reason why an interface cannot be a shared link, with the remedy; empty if it can. */
+    Optional<String> obstacle(SharedLink link) throws IOException;
 
     /** Connects to a port of another node and closes the connection again. */
     Port connect(IpAddress address, int port);

@@ -80,6 +80,7 @@ final class JoinCommand implements NodeCommand {
         if (existing.isPresent() && !dedicated) {
             return flat.resume(existing.get());
         }
+        ConfigurationWizard.requireUnused(file);
         var access = new CredentialFiles(
                 ValueParsers.path(given.getOrDefault(InitFlag.ACCESS, List.of(InitAnswers.DEFAULT_ACCESS.toString()))
                         .getLast()));

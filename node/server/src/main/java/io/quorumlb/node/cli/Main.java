@@ -6,6 +6,9 @@ import io.quorumlb.node.runtime.Node;
 import io.quorumlb.text.Suggestions;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +51,7 @@ final class Main {
             err.println("lbnode: " + e.getMessage());
             return ExitCode.USAGE.status();
         } catch (IOException e) {
-            err.println("lbnode: " + e.getMessage());
+            err.println("lbnode: " + describe(e));
             return ExitCode.FAILED.status();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -157,6 +160,16 @@ final class Main {
         return environment -> {
             environment.out().print(text);
             return ExitCode.OK;
+        };
+    }
+
+    /** The message of these file system errors is only a path. */
+    private static String describe(IOException failure) {
+        return switch (failure) {
+            case AccessDeniedException _ -> failure.getMessage() + ": permission denied";
+            case NoSuchFileException _ -> failure.getMessage() + ": no such file or directory";
+            case FileAlreadyExistsException _ -> failure.getMessage() + ": a file of that name is in the way";
+            default -> String.valueOf(failure.getMessage());
         };
     }
 

@@ -1,9 +1,11 @@
 package io.quorumlb.node.cli;
 
+import io.quorumlb.linux.LinuxException;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.setup.NetworkSetup;
+import io.quorumlb.node.setup.SharedLink;
 import io.quorumlb.node.setup.Systemctl;
 import io.quorumlb.ovs.neighbour.AddressProbe;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /** Controls the host that this process runs on. */
@@ -29,6 +32,15 @@ final class SystemHost implements HostControl {
     public SortedMap<IpAddress, MacAddress> resolve(String interfaceName, SortedMap<IpAddress, IpAddress> senders)
             throws IOException {
         return AddressProbe.resolve(interfaceName, senders);
+    }
+
+    @Override
+    public Optional<String> obstacle(SharedLink link) throws IOException {
+        try {
+            return link.device().obstacle();
+        } catch (LinuxException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     @Override

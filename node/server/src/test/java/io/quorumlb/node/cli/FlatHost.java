@@ -1,5 +1,6 @@
 package io.quorumlb.node.cli;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
@@ -17,12 +18,21 @@ import io.quorumlb.node.http.JoinOfferHandler;
 import io.quorumlb.node.http.LocalEndpoint;
 import io.quorumlb.node.json.HostNames;
 import io.quorumlb.node.json.JsonGateway;
+import io.quorumlb.node.setup.SharedLink;
+import io.quorumlb.proto.v1.ApplyResponse;
+import io.quorumlb.proto.v1.ClusterNode;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
+import io.quorumlb.proto.v1.JoinOffer;
+import io.quorumlb.proto.v1.ListNodesResponse;
+import io.quorumlb.proto.v1.ListSegmentsResponse;
 import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.NodeStatus;
+import io.quorumlb.proto.v1.OfferJoinRequest;
 import io.quorumlb.proto.v1.OfferJoinResponse;
 import io.quorumlb.proto.v1.RaftRole;
+import io.quorumlb.proto.v1.Segment;
+import io.quorumlb.text.JoinToken;
 import io.quorumlb.text.Pem;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -33,8 +43,10 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +71,15 @@ final class FlatHost implements HostControl, AutoCloseable {
 
     /** The ports that this host's firewall drops. */
     final List<Integer> blocked = new ArrayList<>();
+
+    /** The reason why the interface cannot be shared. */
+    Optional<String> obstacle = Optional.empty();
+
+    /** The states that this host's node passes while it receives the Raft log. Each ListNodes call advances by one. */
+    final Deque<Committed> log = new ArrayDeque<>();
+
+    /** The part of a running cluster's state that a joining node reads. */
+    record Committed(List<ClusterNode> nodes, Segment segment) {}
 
     /** The exit code and the output of a command. */
     record Result(int status, String output) {}
@@ -126,6 +147,11 @@ final class FlatHost implements HostControl, AutoCloseable {
     }
 
     @Override
+    public Optional<String> obstacle(SharedLink link) {
+        return obstacle;
+    }
+
+    @Override
     public Port connect(IpAddress address, int number) {
         return find(address)
                 .filter(host -> !host.blocked.contains(number))
@@ -147,6 +173,7 @@ final class FlatHost implements HostControl, AutoCloseable {
                     .setSeconds(900)
                     .build();
         });
+        serveLog(service);
         var gateway = new JoinOfferHandler(
                 (name, request) -> offers.take(
                         name, "", request.header(JoinOfferHandler.ADDRESSES).orElse("")),
@@ -165,6 +192,38 @@ final class FlatHost implements HostControl, AutoCloseable {
         return true;
     }
 
+    private void serveLog(ServerServiceDefinition.Builder service) {
+        serve(service, ControlServiceGrpc.getListNodesMethod(), _ -> {
+            var nodes =
+                    ListNodesResponse.newBuilder().addAllNodes(log.getFirst().nodes());
+            if (log.size() > 1) {
+                log.removeFirst();
+            }
+            return nodes.build();
+        });
+        serve(
+                service,
+                ControlServiceGrpc.getListSegmentsMethod(),
+                _ -> ListSegmentsResponse.newBuilder()
+                        .addSegments(log.getFirst().segment())
+                        .build());
+        serve(service, ControlServiceGrpc.getApplyMethod(), request -> {
+            log.addFirst(
+                    new Committed(log.removeFirst().nodes(), request.getSite().getSegments(0)));
+            return ApplyResponse.getDefaultInstance();
+        });
+    }
+
+    /** Stores an offer as {@code lbctl node add} does, and returns the command for the new host. */
+    String offer(JoinOffer offer) {
+        JoinToken token = JoinToken.generate();
+        offers.put(OfferJoinRequest.newBuilder()
+                .setName(token.name())
+                .setLocked(ByteString.copyFrom(token.encrypt(offer.toByteArray())))
+                .build());
+        return "join %s/%s".formatted(addresses.getFirst().address(), token);
+    }
+
     private static <Q extends Message, R extends Message> void serve(
             ServerServiceDefinition.Builder service, MethodDescriptor<Q, R> method, Function<Q, R> handler) {
         service.addMethod(method, ServerCalls.asyncUnaryCall((request, response) -> {
@@ -174,7 +233,7 @@ final class FlatHost implements HostControl, AutoCloseable {
     }
 
     private GetClusterStatusResponse status(NodeConfiguration configuration) {
-        var status = GetClusterStatusResponse.newBuilder();
+        var status = GetClusterStatusResponse.newBuilder().setConverged(!log.isEmpty());
         configuration
                 .nodes()
                 .forEach((id, address) -> status.addNodes(NodeStatus.newBuilder()

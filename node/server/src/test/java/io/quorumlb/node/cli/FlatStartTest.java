@@ -9,12 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.raft.LogStart;
+import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.runtime.InitialSegment;
 import io.quorumlb.node.runtime.LogDirectory;
+import io.quorumlb.proto.v1.ClusterNode;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.NodeStatus;
@@ -23,6 +26,7 @@ import io.quorumlb.text.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -233,6 +237,99 @@ class FlatStartTest {
         expect(second, join, 1, "allow TCP ports 7401 and 7402 from the other nodes in the firewall of 192.0.2.11");
         first.blocked.clear();
         expect(second, join, 0, "Node n2 is running");
+    }
+
+    @Test
+    void interfaceThatCannotBeSharedIsRejectedBeforeAnyChange() {
+        first.obstacle = Optional.of("eth0 is a bond in mode balance-tlb");
+        expect(first, INIT, 1, "nothing was changed: eth0 is a bond");
+        assertFalse(Files.exists(first.path("")));
+        second.obstacle = first.obstacle;
+        first.obstacle = Optional.empty();
+        expect(second, init(INIT), 1, "nothing was changed: eth0 is a bond");
+        assertFalse(Files.exists(second.path("node.yaml")));
+    }
+
+    @Test
+    void fileInPlaceOfADirectoryIsNamedWithTheProblem() throws Exception {
+        Path access = Files.createFile(Files.createDirectories(first.path("")).resolve("access"));
+        expect(first, INIT, 1, access + ": a file of that name is in the way");
+    }
+
+    @Test
+    void repeatedJoinNamesABrokenConfigurationAndNotItsKeys() throws Exception {
+        String join = init(INIT);
+        expect(second, join, 0, "Node n2 is running");
+        Files.writeString(second.path("node.yaml"), "nodes: 3\n", StandardOpenOption.APPEND);
+        expect(second, join, 1, "correct the errors that 'lbnode --check");
+    }
+
+    @Test
+    void nodeWhoseSharedUplinkIsNoSegmentIsNotContinued() throws Exception {
+        String join = init(INIT);
+        Files.writeString(Files.createDirectories(second.path("")).resolve("node.yaml"), """
+                node: n2
+                cluster: {id: lb, nodes: [{id: n2, address: 192.0.2.12}]}
+                data: /var/lib/quorumlb
+                ovs: {bridge: br-lb, rundir: /run/openvswitch}
+                uplink: {nextHop: 192.0.2.1}
+                links: {uplink: {shared: eth0}, servers: {physical: eth1, addresses: 10.20.0.12/24}}
+                """);
+        expect(second, join, 1, "node.yaml already exists and was not changed: choose another file");
+    }
+
+    @Test
+    void joinedHostIsToldThatItsOptionsHaveNoEffect() {
+        expect(second, init(INIT) + " --unused 192.0.2.40", 0, "--unused is ignored; node n2 has [192.0.2.15]");
+        expect(second, "init", 0, "For a new token, run 'lbnode init' on the first host");
+    }
+
+    /** Returns the join command for a node n4 that is added to n1, after the node has passed these states of the log. */
+    private String add(FlatHost added, io.quorumlb.proto.v1.Segment before, io.quorumlb.proto.v1.Segment after)
+            throws IOException {
+        var n1 = ClusterNode.newBuilder().setId("n1").setAddress("192.0.2.11");
+        var n4 = ClusterNode.newBuilder().setId("n4").setAddress("192.0.2.17").build();
+        List<ClusterNode> nodes = List.of(n1.clone().setDisk("d1").build(), n4);
+        added.log.add(new FlatHost.Committed(List.of(n1.build(), n4), before));
+        added.log.add(new FlatHost.Committed(nodes.subList(0, 1), before));
+        added.log.add(new FlatHost.Committed(nodes.subList(0, 1), before));
+        added.log.add(new FlatHost.Committed(nodes, after));
+        return first.offer(new HostAuthority(first.path("ca"))
+                .offer(new NodeId("n2"))
+                .setNode("n4")
+                .setClusterId("lb")
+                .addAllNodes(nodes)
+                .setSegment(after)
+                .build());
+    }
+
+    @Test
+    void addedNodeChecksItsUnusedAddressAndCommitsIt() throws Exception {
+        var _ = init(INIT);
+        FlatHost added = host("192.0.2.17/24");
+        var lan = ModelCodec.toWire(segment(first));
+        String join = add(added, lan, lan);
+        expect(added, join, 64, "--unused: expected one unused address in 192.0.2.0/24");
+        expect(added, join + " --unused 192.0.2.21", 1, "192.0.2.21 is in use by");
+        assertFalse(Files.exists(added.path("node.yaml")));
+
+        expect(added, join + " --unused 192.0.2.18", 0, "Cluster lb is running");
+        Segment committed = ModelCodec.fromWire(added.log.getFirst().segment());
+        assertEquals("[192.0.2.18]", committed.gateways(new NodeId("n4")).toString());
+        assertEquals("[192.0.2.16]", committed.gateways(new NodeId("n1")).toString());
+        assertEquals(
+                Optional.of(LogStart.JOIN),
+                LogDirectory.prepared(added.path("var/lib/quorumlb/raft")).map(LogDirectory::start));
+    }
+
+    @Test
+    void addedNodeWaitsForTheGatewayThatItInherits() throws Exception {
+        var _ = init(INIT);
+        FlatHost added = host("192.0.2.17/24");
+        var before = ModelCodec.toWire(segment(first));
+        var inherited = before.toBuilder();
+        inherited.getGatewaysBuilder(2).setNode("n4");
+        expect(added, add(added, before, inherited.build()), 0, "Cluster lb is running");
     }
 
     @Test

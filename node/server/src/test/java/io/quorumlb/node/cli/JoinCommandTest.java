@@ -120,6 +120,9 @@ class JoinCommandTest {
         assertEquals(new NodeId("n4"), ConfigurationFile.load(file).self());
         String said = String.valueOf(assertThrows(IOException.class, () -> join(token.toString(), file))
                 .getMessage());
+        assertTrue(said.contains("node.yaml already exists and was not changed"), said);
+        said = String.valueOf(assertThrows(IOException.class, () -> join(token.toString(), inTheWay.resolve("b.yaml")))
+                .getMessage());
         assertTrue(said.contains("node.crt already exists and was not changed"), said);
     }
 
