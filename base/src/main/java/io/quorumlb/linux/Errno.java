@@ -15,6 +15,7 @@ final class Errno {
     static final int ENODEV = 19;
     static final int EPROTO = 71;
     static final int EOPNOTSUPP = 95;
+    static final int EADDRNOTAVAIL = 99;
     static final int ENOBUFS = 105;
 
     private Errno() {}

@@ -12,7 +12,6 @@ import java.util.TreeSet;
 public final class GuardedInterfaces {
     private static final int NFPROTO_NETDEV = 5;
     private static final int ATTEMPTS_MAX = 3;
-    private static final int EBUSY = 16;
 
     private GuardedInterfaces() {}
 
@@ -30,7 +29,7 @@ public final class GuardedInterfaces {
                 return Collections.unmodifiableSortedSet(found);
             }
         }
-        throw new LinuxException("dump of chains", EBUSY);
+        throw new LinuxException("dump of chains", Errno.EBUSY);
     }
 
     /**

@@ -24,7 +24,6 @@ public final class InterfaceAddresses {
     private static final int IFADDRMSG_BYTES = 8;
     private static final int IFA_LOCAL = 2;
     private static final int MULTICAST = 0xff;
-    private static final int EADDRNOTAVAIL = 99;
 
     private InterfaceAddresses() {}
 
@@ -113,7 +112,7 @@ public final class InterfaceAddresses {
         try {
             change(name, address, Netlink.RTM_DELADDR, NetlinkBatch.NLM_F_ACK);
         } catch (LinuxException error) {
-            if (error.errno() != EADDRNOTAVAIL) {
+            if (error.errno() != Errno.EADDRNOTAVAIL) {
                 throw error;
             }
         }

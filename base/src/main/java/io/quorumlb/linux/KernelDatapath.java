@@ -29,7 +29,6 @@ public final class KernelDatapath {
     /** Size of the generic netlink header. In datapath messages an interface index follows it. */
     private static final int GENL_HEADER_BYTES = 4;
 
-    private static final int ENOENT = 2;
     private static final Pattern RELEASE = Pattern.compile("(\\d+)\\.(\\d+).*");
 
     private KernelDatapath() {}
@@ -51,8 +50,7 @@ public final class KernelDatapath {
                             .message(GENL_ID_CTRL, 0)
                             .bytes(CTRL_CMD_GETFAMILY, 1, 0, 0)
                             .attribute(CTRL_ATTR_FAMILY_NAME, FAMILY));
-            Optional<byte[]> number =
-                    NetlinkParser.attribute(family, Netlink.HEADER_BYTES + GENL_HEADER_BYTES, CTRL_ATTR_FAMILY_ID);
+            byte[] number = NetlinkAttributes.of(family, GENL_HEADER_BYTES).bytes(CTRL_ATTR_FAMILY_ID);
             int type = Short.toUnsignedInt(value(number, Short.BYTES).getShort());
             return lacksUpcallHandlers(query(
                     socket,
@@ -62,7 +60,7 @@ public final class KernelDatapath {
                             .number(0)
                             .attribute(OVS_DP_ATTR_NAME, NAME)));
         } catch (LinuxException e) {
-            if (e.errno() == ENOENT || e.noInterface()) {
+            if (e.errno() == Errno.ENOENT || e.noInterface()) {
                 return false;
             }
             throw e;
@@ -81,19 +79,17 @@ public final class KernelDatapath {
 
     /** Checks the kernel's description of the datapath. Per-port dispatch always has handlers. */
     static boolean lacksUpcallHandlers(MemorySegment datapath) throws LinuxException {
-        int from = Netlink.HEADER_BYTES + GENL_HEADER_BYTES + Integer.BYTES;
-        int features = value(NetlinkParser.attribute(datapath, from, OVS_DP_ATTR_USER_FEATURES), Integer.BYTES)
-                .getInt();
+        var attributes = NetlinkAttributes.of(datapath, GENL_HEADER_BYTES + Integer.BYTES);
+        int features = value(attributes.bytes(OVS_DP_ATTR_USER_FEATURES), Integer.BYTES).getInt();
         return (features & OVS_DP_F_DISPATCH_UPCALL_PER_CPU) != 0
-                && NetlinkParser.attribute(datapath, from, OVS_DP_ATTR_PER_CPU_PIDS)
-                        .isEmpty();
+                && attributes.find(OVS_DP_ATTR_PER_CPU_PIDS).isEmpty();
     }
 
-    private static ByteBuffer value(Optional<byte[]> attribute, int bytes) throws LinuxException {
-        return ByteBuffer.wrap(attribute
-                        .filter(value -> value.length == bytes)
-                        .orElseThrow(() -> new LinuxException("datapath query", Errno.EPROTO)))
-                .order(ByteOrder.nativeOrder());
+    private static ByteBuffer value(byte[] attribute, int bytes) throws LinuxException {
+        if (attribute.length != bytes) {
+            throw new LinuxException("datapath query", Errno.EPROTO);
+        }
+        return ByteBuffer.wrap(attribute).order(ByteOrder.nativeOrder());
     }
 
     private static MemorySegment query(int socket, NetlinkBatch request) throws LinuxException {

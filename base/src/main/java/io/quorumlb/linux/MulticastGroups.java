@@ -13,9 +13,7 @@ import java.util.SortedSet;
  * 3810). They are interface addresses with the {@code autojoin} flag (ip-address(8)).
  */
 public final class MulticastGroups {
-    private static final int EEXIST = 17;
-    private static final int EADDRNOTAVAIL = 99;
-
+    private static final int PREFIX_LENGTH = 128;
     private static final int IFA_F_NOPREFIXROUTE = 0x200;
     private static final int IFA_F_MCAUTOJOIN = 0x400;
     /** Marks our groups on an interface that other programs use too. Without a prefix route it has no other effect. */
@@ -32,18 +30,7 @@ public final class MulticastGroups {
             }
         }
         for (IpAddress group : missing) {
-            new NetlinkBatch()
-                    .message(
-                            Netlink.RTM_NEWADDR,
-                            NetlinkBatch.NLM_F_ACK | NetlinkBatch.NLM_F_CREATE | NetlinkBatch.NLM_F_EXCL)
-                    .bytes(Netlink.AF_INET6, 128, 0, 0)
-                    .number(NetworkInterfaces.index(interfaceName))
-                    .attribute(InterfaceAddresses.IFA_ADDRESS, group.bytes())
-                    .attribute(
-                            InterfaceAddresses.IFA_FLAGS,
-                            InterfaceAddresses.IFA_F_NODAD | IFA_F_NOPREFIXROUTE | IFA_F_MCAUTOJOIN)
-                    .attribute(InterfaceAddresses.IFA_RT_PRIORITY, OWN_METRIC)
-                    .executeUnless(EEXIST, "joining multicast group %s on %s".formatted(group, interfaceName));
+            add(interfaceName, group, IFA_F_NOPREFIXROUTE, OWN_METRIC);
         }
     }
 
@@ -70,7 +57,7 @@ public final class MulticastGroups {
      *     {@code CAP_NET_ADMIN}
      */
     public static void join(String interfaceName, Ipv6Address group) throws LinuxException {
-        change(interfaceName, group, Netlink.RTM_NEWADDR, EEXIST);
+        add(interfaceName, group, 0, 0);
     }
 
     /**
@@ -80,23 +67,23 @@ public final class MulticastGroups {
      * @throws LinuxException as for {@link #join}
      */
     public static void leave(String interfaceName, Ipv6Address group) throws LinuxException {
-        change(interfaceName, group, Netlink.RTM_DELADDR, EADDRNOTAVAIL);
+        request(Netlink.RTM_DELADDR, 0, interfaceName, group)
+                .executeUnless(Errno.EADDRNOTAVAIL, "leaving multicast group %s on %s".formatted(group, interfaceName));
     }
 
-    private static void change(String interfaceName, Ipv6Address group, int messageType, int ignoredErrno)
+    private static void add(String interfaceName, IpAddress group, int flags, int metric) throws LinuxException {
+        request(Netlink.RTM_NEWADDR, NetlinkBatch.NLM_F_CREATE | NetlinkBatch.NLM_F_EXCL, interfaceName, group)
+                .attribute(InterfaceAddresses.IFA_FLAGS, InterfaceAddresses.IFA_F_NODAD | IFA_F_MCAUTOJOIN | flags)
+                .attribute(InterfaceAddresses.IFA_RT_PRIORITY, metric)
+                .executeUnless(Errno.EEXIST, "joining multicast group %s on %s".formatted(group, interfaceName));
+    }
+
+    private static NetlinkBatch request(int type, int flags, String interfaceName, IpAddress group)
             throws LinuxException {
-        int index = NetworkInterfaces.index(interfaceName);
-        int socket = Netlink.open();
-        try (Arena arena = Arena.ofConfined()) {
-            Libc.send(socket, Netlink.groupRequest(arena, messageType, index, group));
-            MemorySegment buffer = arena.allocate(Netlink.RECEIVE_BYTES, 8);
-            Netlink.checkAck("changing a multicast group membership", buffer.asSlice(0, Libc.recv(socket, buffer)));
-        } catch (LinuxException error) {
-            if (error.errno() != ignoredErrno) {
-                throw error;
-            }
-        } finally {
-            Libc.close(socket);
-        }
+        return new NetlinkBatch()
+                .message(type, NetlinkBatch.NLM_F_ACK | flags)
+                .bytes(Netlink.AF_INET6, PREFIX_LENGTH, 0, 0)
+                .number(NetworkInterfaces.index(interfaceName))
+                .attribute(InterfaceAddresses.IFA_ADDRESS, group.bytes());
     }
 }

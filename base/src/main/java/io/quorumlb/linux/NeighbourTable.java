@@ -9,7 +9,6 @@ import java.util.Optional;
 /** Dumps the kernel's neighbour table and replaces single entries (rtnetlink(7)). */
 public final class NeighbourTable {
     private static final int ATTEMPTS_MAX = 3;
-    private static final int EBUSY = 16;
 
     private NeighbourTable() {}
 
@@ -26,7 +25,7 @@ public final class NeighbourTable {
                 return entries.get();
             }
         }
-        throw new LinuxException("dump of neighbours", EBUSY);
+        throw new LinuxException("dump of neighbours", Errno.EBUSY);
     }
 
     /**

@@ -48,16 +48,9 @@ final class Netlink {
     private static final int NLM_F_REQUEST = 0x1;
     private static final int NLM_F_ACK = 0x4;
     private static final int NLM_F_REPLACE = 0x100;
-    private static final int NLM_F_EXCL = 0x200;
     private static final int NLM_F_DUMP = 0x300;
     private static final int NLM_F_CREATE = 0x400;
     private static final int SEQUENCE = 1;
-    private static final int IFADDRMSG_BYTES = 8;
-    private static final int IPV6_BYTES = 16;
-    private static final int IFA_ADDRESS = 1;
-    private static final int IFA_FLAGS = 8;
-    private static final int IFA_F_NODAD = 0x02;
-    private static final int IFA_F_MCAUTOJOIN = 0x400;
 
     private Netlink() {}
 
@@ -137,26 +130,6 @@ final class Netlink {
             int shift = Byte.SIZE * (MAC_BYTES - 1 - i);
             request.set(JAVA_BYTE, macAt + ATTRIBUTE_HEADER_BYTES + i, (byte) (entry.mac() >>> shift));
         }
-        return request;
-    }
-
-    /** Builds a request that adds or deletes an {@code autojoin} multicast address on an interface. */
-    static MemorySegment groupRequest(Arena arena, int messageType, int interfaceIndex, Ipv6Address group) {
-        int addressAt = HEADER_BYTES + IFADDRMSG_BYTES;
-        int flagsAt = addressAt + ATTRIBUTE_HEADER_BYTES + IPV6_BYTES;
-        MemorySegment request = arena.allocate(flagsAt + ATTRIBUTE_HEADER_BYTES + Integer.BYTES, 4);
-        header(
-                request,
-                messageType,
-                NLM_F_REQUEST | NLM_F_ACK | (messageType == RTM_NEWADDR ? NLM_F_CREATE | NLM_F_EXCL : 0));
-        request.set(JAVA_BYTE, HEADER_BYTES, (byte) AF_INET6);
-        request.set(JAVA_BYTE, HEADER_BYTES + 1L, (byte) (IPV6_BYTES * Byte.SIZE));
-        request.set(JAVA_INT_UNALIGNED, HEADER_BYTES + 4L, interfaceIndex);
-        attribute(request, addressAt, IFA_ADDRESS, IPV6_BYTES);
-        MemorySegment.copy(
-                MemorySegment.ofArray(group.bytes()), 0, request, addressAt + ATTRIBUTE_HEADER_BYTES, IPV6_BYTES);
-        attribute(request, flagsAt, IFA_FLAGS, Integer.BYTES);
-        request.set(JAVA_INT_UNALIGNED, flagsAt + ATTRIBUTE_HEADER_BYTES, IFA_F_NODAD | IFA_F_MCAUTOJOIN);
         return request;
     }
 

@@ -54,15 +54,15 @@ final class NetlinkBatch {
     }
 
     NetlinkBatch attribute(int type, int value) {
-        return attribute(type, execute(ByteOrder.nativeOrder(), value));
+        return attribute(type, encode(ByteOrder.nativeOrder(), value));
     }
 
     /** Adds a number in network byte order, as netfilter requires. */
     NetlinkBatch networkAttribute(int type, int value) {
-        return attribute(type, execute(ByteOrder.BIG_ENDIAN, value));
+        return attribute(type, encode(ByteOrder.BIG_ENDIAN, value));
     }
 
-    private static byte[] execute(ByteOrder order, int value) {
+    private static byte[] encode(ByteOrder order, int value) {
         return ByteBuffer.allocate(Integer.BYTES).order(order).putInt(value).array();
     }
 

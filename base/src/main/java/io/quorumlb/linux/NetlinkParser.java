@@ -31,25 +31,4 @@ final class NetlinkParser {
         }
         return found;
     }
-
-    /**
-     * Returns the value of the first attribute of a type at or after an offset; empty if there is none, or an invalid
-     * length precedes it.
-     */
-    static Optional<byte[]> attribute(MemorySegment message, long from, int attributeType) {
-        long offset = from;
-        while (offset + Netlink.ATTRIBUTE_HEADER_BYTES <= message.byteSize()) {
-            int length = Short.toUnsignedInt(message.get(JAVA_SHORT_UNALIGNED, offset));
-            if (length < Netlink.ATTRIBUTE_HEADER_BYTES || offset + length > message.byteSize()) {
-                return Optional.empty();
-            }
-            if (message.get(JAVA_SHORT_UNALIGNED, offset + 2) == attributeType) {
-                return Optional.of(message.asSlice(
-                                offset + Netlink.ATTRIBUTE_HEADER_BYTES, length - Netlink.ATTRIBUTE_HEADER_BYTES)
-                        .toArray(JAVA_BYTE));
-            }
-            offset += Netlink.aligned(length);
-        }
-        return Optional.empty();
-    }
 }

@@ -111,6 +111,11 @@ record NetworkDevice(
                 kind.equals("bond") && info.nested(IFLA_INFO_DATA).octet(IFLA_BOND_MODE) >= BOND_MODE_TLB);
     }
 
+    /** Returns the MAC address of an interface that must be Ethernet. */
+    MacAddress requireMac() throws LinuxException {
+        return mac.orElseThrow(() -> new LinuxException("reading the MAC address of " + name, Errno.EOPNOTSUPP));
+    }
+
     /** Creates a veth pair whose ends are down. The first end gets the MAC address, so that udev does not assign one. */
     static void createVeth(String name, MacAddress mac, String peerName) throws LinuxException {
         NetlinkBatch batch = request(RTM_NEWLINK, NetlinkBatch.NLM_F_CREATE | NetlinkBatch.NLM_F_EXCL, 0, 0, 0);

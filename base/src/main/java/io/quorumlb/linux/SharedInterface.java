@@ -92,88 +92,18 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         return Optional.empty();
     }
 
-    /** Returns true if the veth pair exists. */
-    public boolean hasVeth() throws LinuxException {
-        Optional<NetworkDevice> host = NetworkDevice.find(hostEnd);
-        Optional<NetworkDevice> port = NetworkDevice.find(switchEnd);
-        return host.isPresent()
-                && port.isPresent()
-                && host.get().peer() == port.get().index();
+    /** Returns the veth pair. */
+    public VethPair veth() {
+        return new VethPair(name, hostEnd, switchEnd);
     }
 
-    /** Describes how the veth pair differs from the desired state; empty if it does not. */
-    public String vethDrift() throws LinuxException {
-        if (!hasVeth()) {
-            return "veth pair %s and %s is missing".formatted(hostEnd, switchEnd);
-        }
-        NetworkDevice device = NetworkDevice.read(name);
-        for (String endName : List.of(hostEnd, switchEnd)) {
-            NetworkDevice end = NetworkDevice.read(endName);
-            if (!end.up()) {
-                return "%s is down".formatted(endName);
-            }
-            if (end.mtu() != device.mtu()) {
-                return "%s has MTU %d, but %s has %d".formatted(endName, end.mtu(), name, device.mtu());
-            }
-            if (endName.equals(hostEnd) && !end.mac().equals(device.mac())) {
-                return "%s does not have the MAC address of %s".formatted(endName, name);
-            }
-            if (end.arp() || !InterfaceAddresses.read(endName).isEmpty()) {
-                return "%s has an address or uses ARP".formatted(endName);
-            }
-        }
-        return "";
-    }
-
-    /**
-     * Creates or repairs the veth pair. The host end has the interface's MAC address: otherwise the kernel would mark
-     * the switch's frames for the host as meant for another one.
-     */
+    /** Creates or repairs the veth pair, while no filters are being read or changed. */
     public void repairVeth() throws LinuxException {
         CHANGING.lock();
         try {
-            NetworkDevice device = NetworkDevice.read(name);
-            MacAddress mac = mac(device);
-            if (!hasVeth()) {
-                deleteVeth();
-                NetworkDevice.createVeth(hostEnd, mac, switchEnd);
-            }
-            for (String endName : List.of(hostEnd, switchEnd)) {
-                NetworkDevice end = NetworkDevice.read(endName);
-                disableIpv6(endName);
-                if (endName.equals(hostEnd) && !end.mac().equals(device.mac())) {
-                    end.setMac(mac);
-                }
-                end.setUpWithoutArp(device.mtu());
-                for (InterfacePrefix address : InterfaceAddresses.read(endName)) {
-                    InterfaceAddresses.remove(endName, address);
-                }
-            }
+            veth().repair();
         } finally {
             CHANGING.unlock();
-        }
-    }
-
-    private static void disableIpv6(String end) throws LinuxException {
-        Path setting = Path.of("/proc/sys/net/ipv6/conf", end, "disable_ipv6");
-        try {
-            Files.writeString(setting, "1");
-        } catch (IOException _) {
-            // In a container and in the controller's unit /proc/sys is read-only. Without an address IPv6 is silent
-            // too.
-            if (Files.exists(setting)) {
-                LinkSettings.setGeneratesLinkLocal(end, false);
-            }
-        }
-    }
-
-    private void deleteVeth() throws LinuxException {
-        for (String endName : List.of(hostEnd, switchEnd)) {
-            Optional<NetworkDevice> end =
-                    NetworkDevice.find(endName).filter(found -> found.kind().equals("veth"));
-            if (end.isPresent()) {
-                end.get().delete();
-            }
         }
     }
 
@@ -185,8 +115,8 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
             if (device.isEmpty()) {
                 return Redirects.broken("interface %s is missing".formatted(name));
             }
-            if (!hasVeth()) {
-                return Redirects.broken(vethDrift());
+            if (!veth().exists()) {
+                return Redirects.broken(veth().drift());
             }
             return read(device.get(), NetworkDevice.read(hostEnd));
         } finally {
@@ -198,7 +128,7 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         if (!end.up()) {
             return Redirects.broken("%s is down".formatted(hostEnd));
         }
-        var rules = new RedirectRules(mac(device), device.index(), end);
+        var rules = new RedirectRules(device.requireMac(), device.index(), end);
         List<U32Filter> found = filters(own(device));
         Set<U32Filter> present = new HashSet<>(found);
         if (!present.containsAll(rules.base())
@@ -224,7 +154,7 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
             safe.removeAll(InterfaceAddresses.readAll());
             NetworkDevice device = NetworkDevice.read(name);
             NetworkDevice end = NetworkDevice.read(hostEnd);
-            var rules = new RedirectRules(mac(device), device.index(), end);
+            var rules = new RedirectRules(device.requireMac(), device.index(), end);
             var onEnd = new TrafficControl(end);
             ensureQdisc(onEnd);
             var _ = converge(onEnd, onEnd.filters().own(), new LinkedHashSet<>(rules.fromSwitch()));
@@ -288,7 +218,7 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         CHANGING.lock();
         try {
             removeFilters();
-            deleteVeth();
+            veth().delete();
         } finally {
             CHANGING.unlock();
         }
@@ -380,10 +310,5 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
             }
         }
         return groups;
-    }
-
-    private static MacAddress mac(NetworkDevice device) throws LinuxException {
-        return device.mac()
-                .orElseThrow(() -> new LinuxException("reading the MAC address of " + device.name(), Errno.EOPNOTSUPP));
     }
 }

@@ -108,7 +108,7 @@ public final class NetworkReconciler implements AutoCloseable {
     /** The core maintains the tc filters, because only it knows their addresses. */
     private String drift(SharedLink link) throws IOException, LinuxException {
         if (!sharedSetUp.contains(link)) {
-            if (!link.device().hasVeth() && !hasUndoRecord(link)) {
+            if (!link.device().veth().exists() && !hasUndoRecord(link)) {
                 return "";
             }
             sharedSetUp.add(link);

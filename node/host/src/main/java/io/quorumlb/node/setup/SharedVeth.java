@@ -11,7 +11,7 @@ import io.quorumlb.linux.Offload;
 record SharedVeth(NetworkSettings settings, SharedLink link) {
     /** Describes the difference from the desired state; empty if there is none. */
     String drift() throws LinuxException {
-        String drift = link.device().vethDrift();
+        String drift = link.device().veth().drift();
         return drift.isEmpty() && settings.hostSeesFrames() && Offload.TX_CHECKSUMS.on(link.hostEnd())
                 ? "%s has TX checksum offload on".formatted(link.hostEnd())
                 : drift;

@@ -39,7 +39,7 @@ final class UndoTasks {
             SharedInterface device = link.device();
             tasks.add(new SetupTask(
                     "the veth pair and the tc filters of %s are removed".formatted(device.name()),
-                    () -> !device.hasVeth() && !device.hasFilters(),
+                    () -> !device.veth().exists() && !device.hasFilters(),
                     device::remove));
         }
         tasks.add(new SetupTask("the ingress guard is removed", () -> !IngressGuard.isLoaded(), IngressGuard::remove));
