@@ -8,7 +8,6 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -80,7 +79,8 @@ public final class KernelDatapath {
     /** Checks the kernel's description of the datapath. Per-port dispatch always has handlers. */
     static boolean lacksUpcallHandlers(MemorySegment datapath) throws LinuxException {
         var attributes = NetlinkAttributes.of(datapath, GENL_HEADER_BYTES + Integer.BYTES);
-        int features = value(attributes.bytes(OVS_DP_ATTR_USER_FEATURES), Integer.BYTES).getInt();
+        int features = value(attributes.bytes(OVS_DP_ATTR_USER_FEATURES), Integer.BYTES)
+                .getInt();
         return (features & OVS_DP_F_DISPATCH_UPCALL_PER_CPU) != 0
                 && attributes.find(OVS_DP_ATTR_PER_CPU_PIDS).isEmpty();
     }

@@ -2,8 +2,6 @@ package io.quorumlb.linux;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv6Address;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.SortedSet;

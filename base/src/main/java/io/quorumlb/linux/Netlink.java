@@ -7,7 +7,6 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
-import io.quorumlb.net.Ipv6Address;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 

@@ -2,13 +2,8 @@ package io.quorumlb.linux;
 
 import io.quorumlb.linux.TrafficControl.Installed;
 import io.quorumlb.linux.U32Filter.Chain;
-import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv6Address;
-import io.quorumlb.net.MacAddress;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;

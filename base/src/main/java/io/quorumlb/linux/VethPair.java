@@ -75,7 +75,8 @@ public record VethPair(String shared, String hostEnd, String switchEnd) {
         try {
             Files.writeString(setting, "1");
         } catch (IOException _) {
-            // /proc/sys is read-only in a container and in the controller's unit. IPv6 is also silent without an address.
+            // /proc/sys is read-only in a container and in the controller's unit. IPv6 is also silent without an
+            // address.
             if (Files.exists(setting)) {
                 LinkSettings.setGeneratesLinkLocal(end, false);
             }

@@ -43,7 +43,7 @@ public final class ClusterStatusHandler {
                 .setFeatureLevel(state.cluster().featureLevel())
                 .setFeatureLevelHeldBy(
                         FeatureLevelUpgrade.blockers(state, state.settings().featureLevel(), now));
-        response.addAllVips(VipHandler.all(state, now));
+        response.addAllVips(VipListing.all(state, now));
         view.nodes().forEach(node -> response.addNodes(toWire(state, node)));
         state.cluster().model().pools().values().forEach(pool -> response.addPools(toWire(state, pool)));
         state.cluster()

@@ -113,7 +113,7 @@ public final class MaintenanceHandler {
                                         ? gap.orElse("")
                                         : record.report().notAnnouncedReason()));
         gateways(state, node).forEach(response::addGateways);
-        response.addAllVips(VipHandler.involving(state, node, now()));
+        response.addAllVips(VipListing.involving(state, node, now()));
         if (view.reachable()) {
             NodeCounters counters = node.equals(state.settings().self())
                     ? CountersCodec.toWire(state, LISTENERS, now())

@@ -1,4 +1,4 @@
-/** Handlers for nodes: membership, leadership, maintenance, status, counters and diagnostics. */
+/** Handlers for nodes: membership, leadership, maintenance, VIP owners, status, counters and diagnostics. */
 @NullMarked
 package io.quorumlb.node.api.cluster;
 

@@ -1,0 +1,46 @@
+package io.quorumlb.node.api;
+
+import io.quorumlb.node.api.config.ConfigPlanner;
+import io.quorumlb.node.api.config.ManifestCodec;
+import io.quorumlb.node.api.config.RevisionsHandler;
+import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.backup.BackupPager;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.proto.v1.BackupRequest;
+import io.quorumlb.proto.v1.BackupResponse;
+import io.quorumlb.proto.v1.ControlServiceGrpc;
+
+/** The RPCs for the configuration as a whole: manifests, revisions and backups. */
+record ConfigurationRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanner, BackupPager backups) {
+    void register() {
+        rpcs.planOrDryRun(ControlServiceGrpc.getApplyMethod(), configPlanner::apply);
+        rpcs.compute(
+                ControlServiceGrpc.getExportMethod(),
+                request -> ManifestCodec.export(watch.current().cluster(), request));
+        rpcs.compute(
+                ControlServiceGrpc.getListRevisionsMethod(),
+                request -> RevisionsHandler.of(watch.current().cluster(), request));
+        rpcs.compute(
+                ControlServiceGrpc.getDiffRevisionsMethod(),
+                request -> RevisionsHandler.of(watch.current().cluster(), request));
+        rpcs.planOrDryRun(ControlServiceGrpc.getUndoMethod(), configPlanner::undo);
+        rpcs.compute(ControlServiceGrpc.getBackupMethod(), this::backup);
+    }
+
+    /** Serves the last applied state even without a leader, which is when a backup may be needed most. */
+    private BackupResponse backup(BackupRequest request) {
+        if (!request.getPageToken().isEmpty()) {
+            return backups.next(request.getPageToken()).orElseThrow(ApiErrors::backupExpired);
+        }
+        NodeState state = watch.current();
+        if (!state.log().caughtUp() && !state.log().isLeaderless()) {
+            throw ApiErrors.notCaughtUp();
+        }
+        String caveat = state.log().isLeaderless()
+                ? "node %s has no leader: the backup lacks anything that other nodes committed after entry %d"
+                        .formatted(state.settings().self(), state.appliedIndex())
+                : "";
+        return backups.first(state, caveat);
+    }
+}

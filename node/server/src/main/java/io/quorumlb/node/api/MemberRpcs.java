@@ -1,0 +1,55 @@
+package io.quorumlb.node.api;
+
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.node.api.config.ConfigPlanner;
+import io.quorumlb.node.api.pool.ExplainHandler;
+import io.quorumlb.node.api.pool.Listings;
+import io.quorumlb.node.api.request.Commands;
+import io.quorumlb.node.api.request.ListQuery;
+import io.quorumlb.node.api.request.MemberCommands;
+import io.quorumlb.node.api.write.LinkChecks;
+import io.quorumlb.node.api.write.WarnedWrites;
+import io.quorumlb.node.core.query.LinkCheck;
+import io.quorumlb.node.core.query.UnhealthyMemberFilter;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.peer.PeerLinks;
+import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.proto.v1.ControlServiceGrpc;
+
+/** The RPCs for members. */
+record MemberRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanner, PeerLinks links) {
+    void register() {
+        rpcs.write(ControlServiceGrpc.getCreateMemberMethod(), request -> checkMembers(Commands.of(request)));
+        rpcs.compute(ControlServiceGrpc.getListMembersMethod(), request -> {
+            NodeState state = watch.current();
+            MonotonicTime now = rpcs.now();
+            return Listings.members(
+                    state,
+                    ListQuery.of(request),
+                    request.getTroubled() ? new UnhealthyMemberFilter(state, now) : _ -> true,
+                    now);
+        });
+        rpcs.write(ControlServiceGrpc.getDeleteMemberMethod(), Commands::of);
+        rpcs.write(ControlServiceGrpc.getDrainMemberMethod(), MemberCommands::of);
+        rpcs.write(ControlServiceGrpc.getEnableMemberMethod(), MemberCommands::of);
+        rpcs.plan(
+                ControlServiceGrpc.getSetMemberWeightMethod(),
+                (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
+        rpcs.plan(
+                ControlServiceGrpc.getSetMemberCeilingMethod(),
+                (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
+        rpcs.write(ControlServiceGrpc.getSetMemberMacMethod(), Commands::of);
+        rpcs.planOrDryRun(ControlServiceGrpc.getUpdateMemberMethod(), configPlanner::updateMember);
+        rpcs.fromApplied(
+                ControlServiceGrpc.getExplainMemberMethod(),
+                request -> ExplainHandler.of(watch.current(), links, request, rpcs.now()));
+        rpcs.write(ControlServiceGrpc.getHoldMemberMethod(), MemberCommands::of);
+        rpcs.write(ControlServiceGrpc.getReleaseMemberMethod(), MemberCommands::of);
+        rpcs.planOrDryRun(ControlServiceGrpc.getChangeMembersMethod(), configPlanner::changeMembers);
+    }
+
+    private Command checkMembers(Command command) throws InterruptedException {
+        return LinkCheck.restrictsMembers(watch.current()) ? LinkChecks.require(rpcs.applied(), command) : command;
+    }
+}

@@ -1,0 +1,69 @@
+package io.quorumlb.node.api;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.node.api.call.ProbeSecrets;
+import io.quorumlb.node.api.config.ConfigPlanner;
+import io.quorumlb.node.api.pool.Listings;
+import io.quorumlb.node.api.request.Commands;
+import io.quorumlb.node.api.request.ListQuery;
+import io.quorumlb.node.api.request.LoadBalancerCommands;
+import io.quorumlb.node.api.write.LinkChecks;
+import io.quorumlb.node.api.write.WarnedWrites;
+import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.CreatePoolRequest;
+
+/** The RPCs for segments, pools, listeners and load balancers. */
+record ObjectRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanner) {
+    void register() {
+        rpcs.write(
+                ControlServiceGrpc.getCreateSegmentMethod(),
+                request -> LinkChecks.require(watch.current(), Commands.of(request)));
+        rpcs.read(
+                ControlServiceGrpc.getListSegmentsMethod(),
+                request -> Listings.segments(watch.current(), ListQuery.of(ObjectKind.SEGMENT, request)));
+        rpcs.write(ControlServiceGrpc.getDeleteSegmentMethod(), Commands::of);
+        rpcs.write(ControlServiceGrpc.getCreatePoolMethod(), this::createPool);
+        rpcs.read(
+                ControlServiceGrpc.getListPoolsMethod(),
+                request -> Listings.pools(watch.current(), ListQuery.of(ObjectKind.POOL, request)));
+        rpcs.planOrDryRun(ControlServiceGrpc.getUpdatePoolMethod(), configPlanner::updatePool);
+        rpcs.write(ControlServiceGrpc.getDeletePoolMethod(), Commands::of);
+        rpcs.plan(
+                ControlServiceGrpc.getCreateListenerMethod(), (request, _) -> WarnedWrites.of(request, rpcs.applied()));
+        rpcs.read(
+                ControlServiceGrpc.getListListenersMethod(),
+                request -> Listings.listeners(watch.current(), ListQuery.of(ObjectKind.LISTENER, request)));
+        rpcs.write(ControlServiceGrpc.getSetListenerWhenEmptyMethod(), Commands::of);
+        rpcs.plan(
+                ControlServiceGrpc.getDeleteListenerMethod(),
+                (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
+        rpcs.planOrDryRun(ControlServiceGrpc.getDeleteCascadeMethod(), configPlanner::deleteCascade);
+        rpcs.write(ControlServiceGrpc.getSetLabelsMethod(), Commands::of);
+        rpcs.write(
+                ControlServiceGrpc.getCreateLoadBalancerMethod(),
+                request -> LoadBalancerCommands.create(request, rpcs.applied()));
+        rpcs.read(
+                ControlServiceGrpc.getListLoadBalancersMethod(),
+                request -> Listings.loadBalancers(watch.current(), ListQuery.of(ObjectKind.LOAD_BALANCER, request)));
+        rpcs.plan(
+                ControlServiceGrpc.getSetLoadBalancerMethod(),
+                (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
+        rpcs.write(
+                ControlServiceGrpc.getDeleteLoadBalancerMethod(),
+                request -> new Command.DeleteLoadBalancer(Commands.requireName("name", request.getName())));
+    }
+
+    private Command createPool(CreatePoolRequest request) throws InterruptedException {
+        // A new pool has no stored secrets for masks to refer to.
+        var _ = ProbeSecrets.resolveMasks(
+                "pool.monitor",
+                request.getPool().getMonitor(),
+                request.getPool().getName(),
+                ClusterState.empty().model());
+        Command command = Commands.of(request);
+        return request.getPool().getFollow().isEmpty() ? command : LinkChecks.require(rpcs.applied(), command);
+    }
+}

@@ -1,0 +1,65 @@
+package io.quorumlb.node.api;
+
+import io.quorumlb.node.api.call.RoleThreads;
+import io.quorumlb.node.api.cluster.ClusterStatusHandler;
+import io.quorumlb.node.api.cluster.CountersHandler;
+import io.quorumlb.node.api.cluster.DiagnoseHandler;
+import io.quorumlb.node.api.cluster.ServiceRates;
+import io.quorumlb.node.api.cluster.TraceHandler;
+import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.peer.PeerLinks;
+import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.node.wire.NeighbourListing;
+import io.quorumlb.node.wire.ServiceListing;
+import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.DiagnoseResponse;
+import io.quorumlb.proto.v1.Examination;
+import io.quorumlb.proto.v1.NodeTrace;
+import io.quorumlb.proto.v1.TracedPacket;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The RPCs that report what the nodes observe. {@link ControlEndpoint} describes the tracer and the diagnostics. */
+record StatusRpcs(
+        RpcRegistry rpcs,
+        StateWatch watch,
+        PeerLinks links,
+        RoleThreads computeThreads,
+        Function<TracedPacket, NodeTrace> tracer,
+        Supplier<Examination> diagnostics) {
+    void register() {
+        rpcs.status(
+                ControlServiceGrpc.getGetClusterStatusMethod(),
+                _ -> ClusterStatusHandler.of(watch.current(), rpcs.now()));
+        rpcs.status(
+                ControlServiceGrpc.getGetNodeStatusMethod(),
+                request -> ClusterStatusHandler.of(watch.current(), request, rpcs.now()));
+        rpcs.unary(ControlServiceGrpc.getListServicesMethod(), _ -> {
+            NodeState state = watch.current();
+            return ServiceRates.addTo(
+                    computeThreads.compute(() -> ServiceListing.of(state, rpcs.now())), state, links, rpcs.now());
+        });
+        rpcs.status(
+                ControlServiceGrpc.getListNeighboursMethod(), _ -> NeighbourListing.of(watch.current(), rpcs.now()));
+        rpcs.unary(
+                ControlServiceGrpc.getGetCountersMethod(),
+                request -> CountersHandler.of(watch.current(), links, request, rpcs.now()));
+        rpcs.unary(
+                ControlServiceGrpc.getTracePacketMethod(),
+                request -> TraceHandler.of(watch.current().settings(), links, tracer, request));
+        rpcs.unary(ControlServiceGrpc.getDiagnoseMethod(), _ -> {
+            NodeState state = watch.current();
+            DiagnoseResponse found = DiagnoseHandler.of(
+                    state.settings().self(),
+                    state.settings().nodes(),
+                    links,
+                    diagnostics,
+                    () -> ClusterViews.of(watch.current(), rpcs.now()),
+                    () -> ServiceHealthEvaluator.of(watch.current(), rpcs.now()));
+            return DiagnoseHandler.withMaintenance(
+                    found, watch.current().cluster().nodes());
+        });
+    }
+}

@@ -1,0 +1,181 @@
+package io.quorumlb.node.api.cluster;
+
+import io.grpc.StatusRuntimeException;
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.ownership.VipAssignment;
+import io.quorumlb.consensus.ownership.VipOwner;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.api.request.NodeNames;
+import io.quorumlb.node.api.write.WritePlan;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.core.vip.VipPlan;
+import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.proto.v1.MoveVipRequest;
+import io.quorumlb.proto.v1.MoveVipResponse;
+import io.quorumlb.proto.v1.RebalanceVipsResponse;
+import io.quorumlb.proto.v1.VipMove;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Plans MoveVip and RebalanceVips. */
+public final class VipMoveHandler {
+    /** Covers an election, and the reports that follow an earlier move. */
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(2);
+
+    private final StateWatch watch;
+    private final Supplier<MonotonicTime> clock;
+
+    public VipMoveHandler(StateWatch watch, Supplier<MonotonicTime> clock) {
+        this.watch = watch;
+        this.clock = clock;
+    }
+
+    public WritePlan move(MoveVipRequest request) throws InterruptedException {
+        IpAddress vip = Vips.ownedVip(watch.current(), request.getAddress());
+        Optional<NodeId> named = request.getNode().isEmpty()
+                ? Optional.empty()
+                : Optional.of(NodeNames.find(
+                        "node", request.getNode(), watch.current().settings().nodes()));
+        if (named.stream().allMatch(watch.current().cluster().nodes()::isForwarding)) {
+            boolean _ = watch.await(
+                    state -> !state.cluster().model().ownedVips().containsKey(vip)
+                            || target(state, vip, named).isPresent(),
+                    READY_TIMEOUT);
+        }
+        NodeState state = requireLeader();
+        IpAddress _ = Vips.ownedVip(state, request.getAddress());
+        NodeId to = target(state, vip, named).orElseThrow(() -> noTarget(state, vip, named));
+        return WritePlan.of(
+                        new Command.AssignVips(List.of(VipAssignment.move(vip, to)), "moved by an operator"),
+                        MoveVipResponse.newBuilder()
+                                .setMove(toWire(state.cluster(), vip, to))
+                                .addAllWarnings(
+                                        Vips.owner(state.cluster(), vip).equals(Optional.of(to))
+                                                ? List.of()
+                                                : warnings(state.cluster(), new TreeMap<>(Map.of(vip, to))))
+                                .build())
+                .withObjects("vip " + vip);
+    }
+
+    private Optional<NodeId> target(NodeState state, IpAddress vip, Optional<NodeId> named) {
+        VipPlan plan = VipPlan.of(state, clock.get());
+        if (named.isPresent()) {
+            return named.filter(node -> Vips.owner(state.cluster(), vip).equals(named)
+                    || plan.obstacle(node, vip).isEmpty());
+        }
+        return plan.moveAway(vip) ? Optional.ofNullable(plan.moves().get(vip)) : Optional.empty();
+    }
+
+    private StatusRuntimeException noTarget(NodeState state, IpAddress vip, Optional<NodeId> named) {
+        VipPlan plan = VipPlan.of(state, clock.get());
+        String obstacles = named.map(Stream::of)
+                .orElseGet(() -> state.settings().nodes().stream())
+                .filter(node -> !Vips.owner(state.cluster(), vip).equals(Optional.of(node)))
+                .flatMap(node -> plan.obstacle(node, vip).map(reason -> "node %s %s".formatted(node, reason)).stream())
+                .collect(Collectors.joining("; "));
+        return ApiErrors.rejected(new Outcome.Rejected(
+                Outcome.Cause.LIMIT,
+                "node",
+                "VIP %s cannot move: %s. See 'lbctl cluster status'"
+                        .formatted(vip, obstacles.isEmpty() ? "no other node is available" : obstacles)));
+    }
+
+    public WritePlan rebalance() throws InterruptedException {
+        // Until it has verified the last move, a node cannot take part.
+        boolean _ = watch.await(
+                state ->
+                        !state.log().isLeaderless() && skippedNodes(state, true).isEmpty(),
+                READY_TIMEOUT);
+        NodeState state = requireLeader();
+        VipPlan plan = VipPlan.of(state, clock.get());
+        plan.rebalance();
+        SortedMap<IpAddress, NodeId> moves = plan.moves();
+        var response = RebalanceVipsResponse.newBuilder()
+                .addAllWarnings(skippedNodes(state, false))
+                .addAllWarnings(warnings(state.cluster(), moves));
+        moves.forEach((vip, to) -> response.addMoves(toWire(state.cluster(), vip, to)));
+        return WritePlan.of(Vips.command(moves, "rebalanced by an operator"), response.build())
+                .withObjects(moves.isEmpty() ? "" : "vip " + Vips.names(moves.keySet()));
+    }
+
+    /** Returns one message for each node that can take no VIP. */
+    private List<String> skippedNodes(NodeState state, boolean inServiceOnly) {
+        VipPlan plan = VipPlan.of(state, clock.get());
+        Set<IpAddress> vips = state.cluster().vipOwners().keySet();
+        return state.settings().nodes().stream()
+                .filter(node -> !inServiceOnly || state.cluster().nodes().isForwarding(node))
+                .filter(node ->
+                        vips.stream().allMatch(vip -> plan.obstacle(node, vip).isPresent()))
+                .flatMap(node -> vips.stream()
+                        .limit(1)
+                        .flatMap(vip -> plan.obstacle(node, vip).stream())
+                        .map(reason -> "node %s receives no VIPs because it %s".formatted(node, reason)))
+                .toList();
+    }
+
+    /** Returns the reasons why the moves may break connections. */
+    private static List<String> warnings(ClusterState cluster, SortedMap<IpAddress, NodeId> moves) {
+        List<String> warnings = new ArrayList<>(handoverWarnings(cluster, moves.keySet()));
+        moves.forEach((vip, to) -> cluster.ownership()
+                .owner(vip)
+                .map(VipOwner::previousOwners)
+                .filter(previous -> previous.size() == VipOwner.PREVIOUS_OWNERS_MAX
+                        && !previous.contains(to)
+                        && Vips.usesSourceNat(cluster, vip))
+                .ifPresent(previous -> warnings.add(
+                        "VIP %s keeps at most %d previous owners: its remaining source NAT connections on node %s break"
+                                .formatted(vip, VipOwner.PREVIOUS_OWNERS_MAX, previous.getLast()))));
+        return warnings;
+    }
+
+    /** During a handover each switch knows only the connections that it has carried itself. */
+    private static List<String> handoverWarnings(ClusterState cluster, Collection<IpAddress> vips) {
+        return vips.stream()
+                .flatMap(vip -> cluster.model().listenersOn(vip).stream())
+                .map(Listener::poolId)
+                .distinct()
+                .filter(pool -> cluster.generation(pool)
+                        .filter(current -> current.handoverFrom() > 0)
+                        .isPresent())
+                .flatMap(pool -> cluster.model().pools().find(pool).stream())
+                .filter(pool -> pool.forwarding() != Forwarding.SOURCE_NAT)
+                .map(pool ->
+                        "pool %s is handing connections over after a change: those in its moved slots can break when the VIP moves"
+                                .formatted(pool.name()))
+                .toList();
+    }
+
+    private NodeState requireLeader() {
+        NodeState state = watch.current();
+        if (state.log().isLeaderless()) {
+            throw ApiErrors.noLeader(
+                    "no leader was found, nothing was written: VIPs move only with a quorum; try again");
+        }
+        return state;
+    }
+
+    private static VipMove toWire(ClusterState cluster, IpAddress vip, NodeId to) {
+        return VipMove.newBuilder()
+                .setAddress(vip.toString())
+                .setFrom(Vips.owner(cluster, vip).map(NodeId::value).orElse(""))
+                .setTo(to.value())
+                .build();
+    }
+}
