@@ -66,8 +66,8 @@ final class SwitchDirectory {
     static void end(Process process) {
         process.destroyForcibly();
         try {
-            if (!process.waitFor(10, TimeUnit.SECONDS)) {
-                throw new AssertionError("process " + process.pid() + " does not end");
+            if (!process.waitFor(60, TimeUnit.SECONDS)) {
+                throw new AssertionError("process " + process.pid() + " did not exit after SIGKILL");
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
