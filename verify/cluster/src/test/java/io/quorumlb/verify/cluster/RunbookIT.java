@@ -54,6 +54,8 @@ final class RunbookIT {
             Pattern.compile("lbctl node (add|replace|remove|maintenance) .*"),
             // HashCompatibilityIT: all connections break
             Pattern.compile("lbctl cluster slot-function .*"),
+            // needs the files of lbnode init; packaging/test-flat runs it
+            Pattern.compile("lbctl ca renew /etc/quorumlb/ca/.*"),
             // never ends
             Pattern.compile("lbctl watch"),
             // would point this node's lbctl at another cluster
@@ -129,7 +131,8 @@ final class RunbookIT {
                 // Prose may name a command without its required arguments.
                 if (printed.status() > 1
                         && !printed.err()
-                                .matches("(?s).*(missing (argument|command|--[a-z]+)|specify either POOL/MEMBER).*")) {
+                                .matches(
+                                        "(?s).*(missing (argument|command|--[a-z]+)|--file is required|specify either POOL/MEMBER).*")) {
                     wrong.add("%s: %d %s".formatted(command, printed.status(), printed.err()));
                 } else if (printed.status() == 1) {
                     Measurements.print(
