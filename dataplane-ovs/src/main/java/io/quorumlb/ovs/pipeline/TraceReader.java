@@ -63,7 +63,7 @@ public final class TraceReader {
         Matcher output = OUTPUT.matcher(line);
         Matcher setMac = MAC.matcher(line);
         if (step.find()) {
-            dropReason = "dropped by table %s: %s".formatted(step.group(1), purpose(step.group(2)));
+            dropReason = dropReason(Integer.parseInt(step.group(1)), cookie(step.group(2)));
         } else if (written.find()) {
             int register = Integer.parseInt(written.group(2));
             // A slot in a handover clears the slot register afterwards; keep the real value.
@@ -83,8 +83,16 @@ public final class TraceReader {
         return Long.decode(text).intValue();
     }
 
-    private static String purpose(@Nullable String cookieHex) {
-        long cookie = cookieHex == null ? 0 : Long.parseUnsignedLong(cookieHex, 16);
+    private static long cookie(@Nullable String hex) {
+        return hex == null ? 0 : Long.parseUnsignedLong(hex, 16);
+    }
+
+    /** Describes a drop by the flow with this cookie, the last one that the packet matched. */
+    public static String dropReason(int table, long cookie) {
+        return "dropped by table %d: %s".formatted(table, purpose(cookie));
+    }
+
+    private static String purpose(long cookie) {
         if ((cookie & Cookie.OWNER_MASK) != Cookie.OWNER) {
             return "a foreign flow matched";
         }

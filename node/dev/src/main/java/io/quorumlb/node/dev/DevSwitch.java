@@ -1,7 +1,9 @@
 package io.quorumlb.node.dev;
 
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
+import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
@@ -13,6 +15,7 @@ import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.SimulatedSwitch;
 import io.quorumlb.simulated.ovs.Verdict;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 
@@ -44,6 +47,11 @@ final class DevSwitch implements Datapath {
     /** Traces a packet, and passes its final form to {@code end}. */
     synchronized Verdict trace(Packet packet, Consumer<Packet> end) {
         return model.trace(packet, end);
+    }
+
+    /** Returns an installed flow. */
+    synchronized Optional<Flow> flow(FlowKey key) {
+        return model.flows().stream().filter(flow -> flow.key().equals(key)).findFirst();
     }
 
     @Override

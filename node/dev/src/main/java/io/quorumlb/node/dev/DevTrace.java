@@ -2,15 +2,16 @@ package io.quorumlb.node.dev;
 
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.PacketPath;
 import io.quorumlb.ovs.pipeline.PipelineTable;
 import io.quorumlb.ovs.pipeline.SourceNatFlows;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.TraceReader;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.Verdict;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,11 +33,13 @@ final class DevTrace {
         Packet packet = packet(intent, tuple).with(SourceNatFlows.STAGE, SourceNatFlows.TRACED);
         var end = new AtomicReference<>(packet);
         Verdict verdict = devSwitch.trace(packet, end::set);
-        boolean classified = end.get().get(Field.REG0) != 0;
+        // A rejected client gets a pool but no slot: it skips the slot function, or ends there.
+        boolean hashed = verdict.path().stream().anyMatch(flow -> flow.table() == PipelineTable.SLOT_FUNCTION.id())
+                && verdict.path().getLast().table() != PipelineTable.SLOT_FUNCTION.id();
         return new PacketPath(
                 register(end.get(), Field.REG3),
                 register(end.get(), Field.REG0),
-                classified ? OptionalInt.of(slot(verdict, end.get())) : OptionalInt.empty(),
+                hashed ? OptionalInt.of(slot(verdict, end.get())) : OptionalInt.empty(),
                 register(end.get(), Field.REG2),
                 verdict instanceof Verdict.Sent sent
                         ? OptionalInt.of(sent.first().port())
@@ -44,7 +47,7 @@ final class DevTrace {
                 verdict instanceof Verdict.Sent sent
                         ? Optional.of(sent.first().packet().destinationMac())
                         : Optional.empty(),
-                verdict instanceof Verdict.Dropped dropped ? drop(dropped) : "",
+                verdict instanceof Verdict.Dropped dropped ? drop(devSwitch, dropped) : "",
                 PacketPath.Source.TRACED);
     }
 
@@ -58,11 +61,12 @@ final class DevTrace {
                 .orElseGet(() -> (int) end.get(Field.REG1));
     }
 
-    private static String drop(Verdict.Dropped dropped) {
-        return "dropped by table %d: %s"
-                .formatted(
-                        dropped.table(),
-                        dropped.cause().name().toLowerCase(Locale.ROOT).replace('_', ' '));
+    private static String drop(DevSwitch devSwitch, Verdict.Dropped dropped) {
+        Optional<Flow> last = dropped.path().isEmpty() || dropped.cause() == Verdict.Cause.NO_FLOW
+                ? Optional.empty()
+                : devSwitch.flow(dropped.path().getLast());
+        return last.map(flow -> TraceReader.dropReason(flow.key().table(), flow.cookie()))
+                .orElseGet(() -> "dropped by table %d: no flow matches the packet".formatted(dropped.table()));
     }
 
     private static OptionalInt register(Packet packet, Field field) {
