@@ -16,6 +16,7 @@ import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.ListSegmentsRequest;
 import io.quorumlb.proto.v1.ListSegmentsResponse;
 import io.quorumlb.proto.v1.Segment;
+import io.quorumlb.proto.v1.WatchRequest;
 import io.quorumlb.proto.v1.WriteOptions;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
@@ -292,6 +293,18 @@ class QuorumlbClientTest {
             } finally {
                 assertTrue(Thread.interrupted());
             }
+        }
+    }
+
+    @Test
+    void streamingRpcFailsAtOnceAndNamesTheAlternative() {
+        try (QuorumlbClient client = cluster.only(2).build()) {
+            var failure = assertThrows(
+                    UnsupportedOperationException.class,
+                    () -> client.control().watch(WatchRequest.getDefaultInstance()));
+            assertEquals(
+                    "quorumlb.v1.ControlService/Watch is a streaming RPC: use QuorumlbClient.watch()",
+                    failure.getMessage());
         }
     }
 
