@@ -79,7 +79,7 @@ final class AddressChecks {
         if (network.gateways().isEmpty()) {
             return Optional.of(
                     "no node could answer for VIP %s, because segment '%s' would have no %s gateway: give each node a gateway in %s"
-                            .formatted(vip, segment.name(), vip.family(), network.prefix()));
+                            .formatted(vip, segment.name(), vip.family().label(), network.prefix()));
         }
         return segment.nodeWith(vip)
                 .map(node -> describeSource(segment, node))
@@ -154,7 +154,7 @@ final class AddressChecks {
                 Cause.IN_USE,
                 next.segments().containsKey(segment.id()) ? "segment.prefix" + suffix(vip) : "name",
                 "the %s network of segment '%s' is used by VIP %s of %s, which would no longer be announced by ARP/ND: remove that first"
-                        .formatted(vip.family(), segment.name(), vip, describeVip(next, vip)));
+                        .formatted(vip.family().label(), segment.name(), vip, describeVip(next, vip)));
     }
 
     /** On a shared link the switch takes all packets for these addresses, which would cut off a host that has one. */

@@ -77,7 +77,7 @@ final class AddressFamilyChecks {
                         "address %s is %s, but %s in the same pool is not: a pool and its listeners must use one address family"
                                 .formatted(
                                         member.key().address(),
-                                        member.key().address().family(),
+                                        member.key().address().family().label(),
                                         mismatch.get()));
                 return Optional.of(new ValidationError(entry.getValue(), rejection));
             }
@@ -98,7 +98,7 @@ final class AddressFamilyChecks {
                 Rejected rejection = Rejections.invalid(
                         "listener.vip",
                         "VIP %s is %s, but %s in the same pool is not: a pool and its listeners must use one address family"
-                                .formatted(listener.vip(), listener.vip().family(), mismatch.get()));
+                                .formatted(listener.vip(), listener.vip().family().label(), mismatch.get()));
                 return Optional.of(new ValidationError(entry.getValue(), rejection));
             }
         }

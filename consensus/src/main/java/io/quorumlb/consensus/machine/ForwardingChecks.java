@@ -153,7 +153,7 @@ final class ForwardingChecks {
             return blame(member)
                     .orSegment(segment, "segment." + field)
                     .reject("%s, and the segment has no %s router that leads to member '%s': set the segment's %s"
-                            .formatted(outside, address.family(), path(member), field));
+                            .formatted(outside, address.family().label(), path(member), field));
         }
         return member.staticMac()
                 .map(mac -> new ValidationError(

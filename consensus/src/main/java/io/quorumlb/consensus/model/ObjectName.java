@@ -21,7 +21,7 @@ public final class ObjectName {
         if (!isValid(name, ObjectName::isWide)) {
             String suggestion = suggestion(name);
             throw new IllegalArgumentException(
-                    "%s '%s': 1 to %d of A-Z, a-z, 0-9, '.', '_' and '-', a letter or digit first, expected%s"
+                    "%s '%s': expected 1 to %d of A-Z, a-z, 0-9, '.', '_' and '-', starting with a letter or digit%s"
                             .formatted(
                                     field,
                                     PlainText.of(name, 2 * LENGTH_MAX),

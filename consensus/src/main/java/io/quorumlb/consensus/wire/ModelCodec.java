@@ -131,7 +131,7 @@ public final class ModelCodec {
                 .map(address -> WireField.parse("segment.router" + suffix, address, IpAddress::parse));
         if (router.isPresent() && router.get().family() != family) {
             throw new IllegalArgumentException("segment.router%s: %s is %s, %s expected"
-                    .formatted(suffix, router.get(), router.get().family(), family));
+                    .formatted(suffix, router.get(), router.get().family().label(), family.label()));
         }
         if (text.isEmpty()) {
             Stream.of(
@@ -149,7 +149,7 @@ public final class ModelCodec {
         IpPrefix prefix = WireField.parse(field, text, IpPrefix::parse);
         if (prefix.family() != family) {
             throw new IllegalArgumentException(
-                    "%s: %s is %s, %s expected".formatted(field, prefix, prefix.family(), family));
+                    "%s: %s is %s, %s expected".formatted(field, prefix, prefix.family().label(), family.label()));
         }
         return Optional.of(new Segment.Network(prefix, ofFamily, router, sourcesOfFamily));
     }

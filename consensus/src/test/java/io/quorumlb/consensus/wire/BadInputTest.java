@@ -94,7 +94,7 @@ class BadInputTest {
                 "member.admin is UNRECOGNIZED",
                 () -> ModelCodec.fromWire(MEMBER.toBuilder().setAdminValue(9).build()));
         refused(
-                "member name 'web 1': 1 to 63 of A-Z, a-z, 0-9, '.', '_' and '-', a letter or digit first, expected, for example 'web-1'",
+                "member name 'web 1': expected 1 to 63 of A-Z, a-z, 0-9, '.', '_' and '-', starting with a letter or digit, for example 'web-1'",
                 () -> ModelCodec.fromWire(MEMBER.toBuilder().setName("web 1").build()));
         refused(
                 ", for example 'Web_1'",
@@ -146,8 +146,8 @@ class BadInputTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "prefix: 'fd00::/64'                          | segment.prefix: fd00::/64 is IPV6, IPV4 expected",
-                "prefix6: '10.20.0.0/24'                      | segment.prefix6: 10.20.0.0/24 is IPV4, IPV6 expected",
+                "prefix: 'fd00::/64'                          | segment.prefix: fd00::/64 is IPv6, IPv4 expected",
+                "prefix6: '10.20.0.0/24'                      | segment.prefix6: 10.20.0.0/24 is IPv4, IPv6 expected",
                 "prefix6: 'fd00::1/64'                        | segment.prefix6: network fd00::1/64 has host bits set: use fd00::/64",
                 "prefix6: 'fd00::/127'                        | prefix length 127 of fd00:: is outside 16..126",
                 "                                             | segment p2 has no network",

@@ -105,7 +105,7 @@ record ClusterPlan(SequencedMap<NodeId, Ipv4Address> nodes, FlatLink link, Segme
         if (addresses.size() != nodes.size()) {
             throw new IllegalArgumentException(
                     "--unused: expected %d %s addresses, one for each node, but got %d. The nodes connect to members from them; choose addresses that neither a host nor a DHCP server uses"
-                            .formatted(nodes.size(), family == IpFamily.IPV4 ? "IPv4" : "IPv6", addresses.size()));
+                            .formatted(nodes.size(), family.label(), addresses.size()));
         }
         SortedMap<NodeId, IpAddress> gateways = new TreeMap<>();
         nodes.keySet().forEach(node -> gateways.put(node, addresses.get(gateways.size())));

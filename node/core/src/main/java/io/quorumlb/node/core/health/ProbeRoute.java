@@ -4,7 +4,6 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.node.core.forwarding.SwitchIntents;
@@ -100,7 +99,7 @@ record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
                     "segment %s has no %s gateway address for this node, which the health checks of direct pools need on a shared link: add one with 'lbctl segment set'"
                             .formatted(
                                     segment.name(),
-                                    member.key().address().family() == IpFamily.IPV4 ? "IPv4" : "IPv6"));
+                                    member.key().address().family().label()));
         }
         if (!AddressRedirects.reachesSwitch(step.network.view(), attachment.orElseThrow(), source.get())) {
             // The replies would go to the host's network stack, which does not have the address.
