@@ -18,6 +18,7 @@ import io.quorumlb.proto.v1.Gateway;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.ObjectKind;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.ProbeAddress;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.UndoRequest;
 import io.quorumlb.proto.v1.UpdatePoolRequest;
@@ -157,6 +158,29 @@ class ForwardingApiTest {
         assertWarns(
                 cluster.api().createListener(listener("second", "10.20.0.51")).getWarningsList(),
                 "probes its members at 10.20.0.51 too");
+    }
+
+    @Test
+    void manifestWarnsWheneverMembersOfADirectPoolNeedASetup() {
+        Site.Builder site = FLAT.toBuilder();
+        // Probes of the members' own addresses cannot detect a missing VIP.
+        site.getPoolsBuilder(0)
+                .setForwarding(Forwarding.FORWARDING_DIRECT)
+                .getMonitorBuilder()
+                .setAddress(ProbeAddress.PROBE_ADDRESS_MEMBER);
+        assertWarns(
+                cluster.apply(site.build()).getWarningsList(), "must hold 10.20.0.50: 'lbctl pool member-setup web'");
+
+        site.addListeners(listener("second", "10.20.0.51").getListener());
+        assertWarns(cluster.apply(site.build()).getWarningsList(), "must hold 10.20.0.51:");
+
+        site.addMembers(site.getMembers(0).toBuilder().setName("added").setAddress("10.20.0.99:8080"));
+        assertWarns(cluster.apply(site.build()).getWarningsList(), "must hold 10.20.0.50, 10.20.0.51:");
+
+        site.getMembersBuilder(0).setWeight(7);
+        site.getListenersBuilder(0).setMaxNewConnectionsPerSecond(7);
+        site.getPoolsBuilder(0).putLabels("team", "shop");
+        assertEquals(List.of(), cluster.apply(site.build()).getWarningsList());
     }
 
     @Test

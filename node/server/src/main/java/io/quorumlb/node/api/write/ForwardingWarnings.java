@@ -9,8 +9,10 @@ import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.state.NodeState;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -26,6 +28,9 @@ public final class ForwardingWarnings {
     private final Model after;
     private final List<String> warnings = new ArrayList<>();
 
+    /** The pools for which a warning already names the members' setup. */
+    private final Set<Integer> setupReported = new HashSet<>();
+
     private ForwardingWarnings(Model before, Model after) {
         this.before = before;
         this.after = after;
@@ -39,6 +44,7 @@ public final class ForwardingWarnings {
         }
         found.findModeChanges();
         found.findListenerChanges();
+        found.findUnpreparedMembers();
         found.findRemovedSources();
         int more = found.warnings.size() - LISTED_MAX;
         return more <= 0
@@ -77,7 +83,8 @@ public final class ForwardingWarnings {
         }
     }
 
-    private static String effectOnMembers(Pool pool) {
+    private String effectOnMembers(Pool pool) {
+        setupReported.add(pool.id());
         return switch (pool.forwarding()) {
             case NAT -> "members must route their replies through the segment's gateways";
             case SOURCE_NAT -> "members will see a node's address instead of the client's";
@@ -104,10 +111,54 @@ public final class ForwardingWarnings {
             after.pools()
                     .find(id)
                     .filter(pool -> pool.probesVips() && !vips.isEmpty() && carriesTraffic(id))
-                    .ifPresent(pool -> warnings.add(
-                            "pool %s now probes its members at %s too: a member without that address goes down for all listeners of the pool; see 'lbctl pool member-setup %s'"
-                                    .formatted(pool.name(), list(vips), pool.name())));
+                    .ifPresent(pool -> {
+                        setupReported.add(id);
+                        warnings.add(
+                                "pool %s now probes its members at %s too: a member without that address goes down for all listeners of the pool; see 'lbctl pool member-setup %s'"
+                                        .formatted(pool.name(), list(vips), pool.name()));
+                    });
         });
+    }
+
+    /** Finds the direct pools that gain a VIP or a member, which is useless until the operator has set it up. */
+    private void findUnpreparedMembers() {
+        SortedSet<Integer> gainedMembers = new TreeSet<>();
+        after.members().changedSince(before.members()).stream()
+                .filter(id ->
+                        before.members().find(id).filter(old -> !old.retired()).isEmpty())
+                .flatMap(id -> after.members().find(id).stream())
+                .filter(member -> !member.retired())
+                .forEach(member -> gainedMembers.add(member.poolId()));
+        SortedSet<Integer> pools = new TreeSet<>(gainedMembers);
+        pools.addAll(after.pools().changedSince(before.pools()));
+        after.listeners().changedSince(before.listeners()).stream()
+                .flatMap(id -> after.listeners().find(id).stream())
+                .forEach(listener -> {
+                    pools.add(listener.poolId());
+                    after.fallbackOf(listener).ifPresent(fallback -> pools.add(fallback.id()));
+                });
+        pools.removeAll(setupReported);
+        for (int id : pools) {
+            SortedSet<IpAddress> vips = directVips(after, id);
+            if (!gainedMembers.contains(id)) {
+                vips.removeAll(directVips(before, id));
+            }
+            after.pools()
+                    .find(id)
+                    .filter(_ -> !vips.isEmpty())
+                    .ifPresent(pool -> warnings.add(
+                            "each member of the direct pool %s must hold %s: 'lbctl pool member-setup %s' prints the commands"
+                                    .formatted(pool.name(), list(vips), pool.name())));
+        }
+    }
+
+    /** Returns the VIPs that a pool's members must hold; empty unless the pool exists and is direct. */
+    private static SortedSet<IpAddress> directVips(Model model, int poolId) {
+        SortedSet<IpAddress> vips = new TreeSet<>();
+        if (model.forwardingOf(poolId) == Forwarding.DIRECT) {
+            model.listenersReaching(poolId).forEach(listener -> vips.add(listener.vip()));
+        }
+        return vips;
     }
 
     private void findMove(Listener old, Listener listener) {
