@@ -18,6 +18,10 @@ import org.junit.jupiter.api.Test;
 /** Checks the scripts of {@code pool member-setup}, and runs one in a new network namespace. */
 class MemberSetupTest {
     private static CommandResult run(Forwarding mode, String options) {
+        return attempt(mode, options).endsWith(ExitCode.SUCCESS);
+    }
+
+    private static CommandResult attempt(Forwarding mode, String options) {
         try (var node = new FakeNode()) {
             node.answers(
                             "ListPools",
@@ -33,7 +37,7 @@ class MemberSetupTest {
                                     .build())
                     .answers("ListMembers", ListMembersResponse.getDefaultInstance())
                     .answers("ListSegments", ObjectSamples.segments());
-            return CommandResult.at(node, "pool member-setup web " + options).endsWith(ExitCode.SUCCESS);
+            return CommandResult.at(node, "pool member-setup web " + options);
         }
     }
 
@@ -72,5 +76,13 @@ class MemberSetupTest {
     @Test
     void natScriptChangesNoRouteByItself() {
         run(Forwarding.FORWARDING_UNSPECIFIED, "").writesGolden("member-setup-nat.txt");
+    }
+
+    @Test
+    void optionsForDirectReturnAreNotIgnoredInAnotherMode() {
+        attempt(Forwarding.FORWARDING_SOURCE_NAT, "--vip 192.0.2.60")
+                .endsWith(ExitCode.USAGE)
+                .says("--vip applies only to forwarding direct, not to source-nat");
+        attempt(Forwarding.FORWARDING_UNSPECIFIED, "--permanent").endsWith(ExitCode.USAGE);
     }
 }

@@ -7,6 +7,7 @@ import com.google.protobuf.TextFormat;
 import io.grpc.Status;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
+import io.quorumlb.proto.v1.ListVipsResponse;
 import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
 import io.quorumlb.proto.v1.SetNodeMaintenanceResponse;
 import org.junit.jupiter.api.AfterEach;
@@ -119,6 +120,14 @@ class NodeMaintenanceTest {
             lbctl: gateways return once the node has been healthy for 10 s
             lbctl: gateways returned
             """, ran.err());
+    }
+
+    @Test
+    void endOfMaintenanceSuggestsARebalance() throws TextFormat.ParseException {
+        progress("node: 'n2' reachable: true leader: 'n3' serving: true");
+        node.answers(
+                "ListVips", ListVipsResponse.newBuilder().setRebalanceMoves(2).build());
+        run("node maintenance off n2").endsWith(ExitCode.SUCCESS).says("'lbctl vip rebalance' would move 2");
     }
 
     @Test

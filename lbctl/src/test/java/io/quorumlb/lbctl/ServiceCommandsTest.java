@@ -99,6 +99,9 @@ class ServiceCommandsTest {
         cluster.run(create + " 198.51.100.23 --fall 5")
                 .endsWith(ExitCode.FAILURE)
                 .says("service 'again' exists already with other settings");
+        cluster.run(create + ":8080 198.51.100.23")
+                .endsWith(ExitCode.FAILURE)
+                .says("it forwards tcp 198.51.100.51:80 to 198.51.100.22:80, 198.51.100.23:80, with source-nat");
         // The example configuration has a pool 'web' and a listener 'smtp'.
         cluster.run("service create web 198.51.100.52:80 198.51.100.22")
                 .endsWith(ExitCode.FAILURE)
@@ -123,7 +126,8 @@ class ServiceCommandsTest {
         cluster.runWithDefaultTimeout(create)
                 .endsWith(ExitCode.FAILURE)
                 .says("ill: b: ")
-                .says("service ill is degraded: 1 of 2 members");
+                .says("service ill is degraded: 1 of 2 members")
+                .says("already serves clients");
         ok("dev heal ill/b");
         ok("service delete ill");
     }
@@ -164,9 +168,16 @@ class ServiceCommandsTest {
     }
 
     @Test
+    void replacementOfAMemberNamedAfterItsAddressGetsTheNewAddressAsItsName() {
+        ok("service create swap 198.51.100.55:80 198.51.100.28 198.51.100.29");
+        assertShows(ok("member replace swap/198.51.100.28 198.51.100.38"), "swap/198.51.100.38 created");
+        ok("service delete swap");
+    }
+
+    @Test
     void segmentAndPoolOptionsChangeTheNewFields() {
         ok("segment set office --add-source n1=198.51.100.241 --add-source n2=198.51.100.242 --router6 fe80::1");
-        ok("segment set office --remove-source 198.51.100.241");
+        ok("segment set office --remove-source n1=198.51.100.241");
         cluster.run("segment set office --remove-source 198.51.100.241")
                 .endsWith(ExitCode.FAILURE)
                 .says("which has 198.51.100.242");

@@ -20,6 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the requests of {@code service create}, and its errors, in situations that a dev cluster cannot provide. */
 class ServiceCreateTest {
@@ -76,8 +77,14 @@ class ServiceCreateTest {
             delimiter = '|',
             value = {
                 "192.0.2.50 192.0.2.21 | has no port; write for example 192.0.2.50:80",
-                "www:80 192.0.2.21 | VIP: ",
-                "192.0.2.50:80 server1:80 | MEMBER: ",
+                "www:80 192.0.2.21 | VIP: 'www' is a name; give an IP address",
+                "192.0.2.50/24:80 192.0.2.21 | has a prefix length",
+                "192.0.2.50:http 192.0.2.21 | VIP port: 'http' is not a port",
+                "192.0.2.50:0 192.0.2.21 | VIP: the port must be 1..65535",
+                "192.0.2.50:99999 192.0.2.21 | VIP: the port must be 1..65535",
+                "192.0.2.50:80 server1:80 | MEMBER: 'server1' is a name; give an IP address",
+                "192.0.2.50:80 http://192.0.2.21:80 | is a URL",
+                "192.0.2.50:80 192.0.2.21:80,192.0.2.22:80 | give one address per argument",
                 "192.0.2.50:80 192.0.2.21:0 | the port must be 1..65535",
                 "192.0.2.50:80 192.0.2.21 192.0.2.21:80 | 192.0.2.21:80 is given twice",
                 "192.0.2.50:80 a=192.0.2.21 a=192.0.2.22 | a is given twice",
@@ -92,6 +99,57 @@ class ServiceCreateTest {
                     .endsWith(ExitCode.USAGE)
                     .says(message);
             assertEquals(List.of(), node.requests());
+        }
+    }
+
+    @Test
+    void forgottenNameIsReportedAsSuch() {
+        try (var node = new FakeNode()) {
+            CommandResult.at(node, "service create 192.0.2.50:80 192.0.2.21:80 192.0.2.22:80")
+                    .endsWith(ExitCode.USAGE)
+                    .says("the service's name comes before the VIP");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "192.0.2.50:80 --member-port 8080, 192.0.2.21:8080",
+        "192.0.2.50:80 --probe-port 9000, 192.0.2.21:80",
+        "192.0.2.50:all --probe-port 9000, 192.0.2.21:9000"
+    })
+    void memberWithoutAPortGetsThePortThatItServes(String vip, String expected) {
+        try (var node = node(2, segment("lan", "192.0.2.0/24", ""))) {
+            node.answers("Apply", created(4));
+            CommandResult.at(node, "service create web %s 192.0.2.21 --wait committed".formatted(vip))
+                    .endsWith(ExitCode.SUCCESS);
+            assertEquals(
+                    expected, applied(node).getLast().getSite().getMembers(0).getAddress());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"192.0.2.21:80, true", "192.0.2.21:8100, false", "192.0.2.21, false"})
+    void memberPortOutsideTheRangeGetsAWarning(String member, boolean warns) {
+        try (var node = node(2, segment("lan", "192.0.2.0/24", ""))) {
+            node.answers("Apply", created(4));
+            CommandResult ran = CommandResult.at(node, "service create web 192.0.2.50:8000-8100 --dry-run " + member)
+                    .endsWith(ExitCode.SUCCESS);
+            assertEquals(warns, ran.err().contains("a port range is not translated"), ran::toString);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " --dry-run"})
+    void warningOfTheClusterIsPrintedOnce(String option) {
+        try (var node = node(2, segment("lan", "192.0.2.0/24", ""))) {
+            node.answers(
+                    "Apply", created(4).toBuilder().addWarnings("take care").build());
+            CommandResult ran =
+                    CommandResult.at(node, CREATE + "192.0.2.21" + option).endsWith(ExitCode.SUCCESS);
+            assertEquals(
+                    1,
+                    ran.err().lines().filter(line -> line.endsWith("take care")).count(),
+                    ran::toString);
         }
     }
 
@@ -112,7 +170,13 @@ class ServiceCreateTest {
         try (var none = node(2);
                 var unrouted = node(2, segment("lan", "192.0.2.0/24", ""));
                 var two = node(2, segment("a", "10.1.0.0/24", "10.1.0.1"), segment("b", "10.2.0.0/24", "10.2.0.1"))) {
-            Map.of(none, "has no segment", unrouted, "segment set lan --router", two, "with --segment")
+            Map.of(
+                            none,
+                            "has no segment",
+                            unrouted,
+                            "no segment has an IPv4 router: correct the address, or run 'lbctl segment set lan --router",
+                            two,
+                            "with --segment")
                     .forEach((node, message) -> CommandResult.at(node, CREATE + "203.0.113.7")
                             .endsWith(ExitCode.FAILURE)
                             .says(message));

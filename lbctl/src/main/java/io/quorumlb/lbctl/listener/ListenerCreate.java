@@ -1,6 +1,5 @@
 package io.quorumlb.lbctl.listener;
 
-import io.quorumlb.lbctl.object.MemberSetupHint;
 import io.quorumlb.lbctl.option.CommitWait;
 import io.quorumlb.lbctl.option.LabelOptions;
 import io.quorumlb.lbctl.option.ListenerMatchOptions;
@@ -82,7 +81,6 @@ public final class ListenerCreate implements SessionCommand {
                                     + " give it a linked pool: 'lbctl pool create %1$s-%2$d --follow %1$s --port %2$d'")
                             .formatted(pool, listener.getMemberPort()));
         }
-        MemberSetupHint.reportIfDirect(session, pool);
         return done;
     }
 }

@@ -1,6 +1,8 @@
 package io.quorumlb.lbctl.member;
 
+import io.quorumlb.lbctl.object.AddressName;
 import io.quorumlb.lbctl.option.DurationConverter;
+import io.quorumlb.lbctl.option.HostPort;
 import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.DurationText;
@@ -57,7 +59,8 @@ public final class MemberReplace implements SessionCommand {
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "Name of the new member. Default: the old name with a numeric suffix.")
+            description =
+                    "Name of the new member. Default: the old name with a numeric suffix, or the new address if the old member is named after its own.")
     private String name = "";
 
     @Option(
@@ -99,7 +102,8 @@ public final class MemberReplace implements SessionCommand {
         }
         var next = new MemberPath(
                 old.pool(),
-                existing.map(Member::getName).orElseGet(() -> name.isEmpty() ? nextFreeName(members) : name));
+                existing.map(Member::getName)
+                        .orElseGet(() -> name.isEmpty() ? defaultName(before.get(), members) : name));
         ExitCode created = existing.isPresent() ? ExitCode.SUCCESS : create(session, before.get(), next);
         if (created != ExitCode.SUCCESS || session.awaitServing(List.of(next)) != ExitCode.SUCCESS) {
             session.report("%s is unchanged; repeat the command to resume, or remove %s with 'lbctl member delete %s'"
@@ -125,9 +129,21 @@ public final class MemberReplace implements SessionCommand {
         }
     }
 
-    /** Returns the old name with the next free suffix: be1-2 after be1, then be1-3. */
-    private String nextFreeName(List<Member> members) {
-        String stem = old.member().replaceFirst("-\\d{1,4}$", "");
+    /** A name that is an address, as {@code service create} assigns it, would mislead on another server. */
+    private String defaultName(Member before, List<Member> members) {
+        if (!old.member().matches(Pattern.quote(addressName(before.getAddress())) + "([_-]\\d+)?")) {
+            return nextFreeName(old.member().replaceFirst("-\\d{1,4}$", ""), members);
+        }
+        String renamed = addressName(newAddress(before));
+        return isTaken(members, renamed) ? nextFreeName(renamed, members) : renamed;
+    }
+
+    private static String addressName(String addressAndPort) {
+        return AddressName.of(HostPort.parse("ADDRESS[:PORT]", addressAndPort).address());
+    }
+
+    /** Returns the stem with the next free suffix: be1-2, then be1-3. */
+    private static String nextFreeName(String stem, List<Member> members) {
         int number = 2;
         while (isTaken(members, stem + "-" + number)) {
             number++;

@@ -3,6 +3,7 @@ package io.quorumlb.lbctl.node;
 import com.google.protobuf.ByteString;
 import io.quorumlb.ca.CertificateAuthority;
 import io.quorumlb.lbctl.ca.NodeCredentials;
+import io.quorumlb.lbctl.object.ObjectPages;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.PagedList;
@@ -14,7 +15,6 @@ import io.quorumlb.proto.v1.GetClusterStatusRequest;
 import io.quorumlb.proto.v1.JoinOffer;
 import io.quorumlb.proto.v1.ListNodesRequest;
 import io.quorumlb.proto.v1.ListNodesResponse;
-import io.quorumlb.proto.v1.ListSegmentsRequest;
 import io.quorumlb.proto.v1.OfferJoinRequest;
 import io.quorumlb.proto.v1.OfferJoinResponse;
 import io.quorumlb.proto.v1.Segment;
@@ -27,7 +27,6 @@ final class JoinInvitation {
     private static final String NETWORK_OPTIONS =
             "--uplink INTERFACE=ADDRESS/LENGTH --segment NAME=INTERFACE=ADDRESS/LENGTH";
 
-    private static final int PAGE_SIZE_MAX = 5000;
     private static final int DEFAULT_PORT = 7403;
 
     private final Session session;
@@ -95,12 +94,7 @@ final class JoinInvitation {
     /** Returns the segment that contains a node's address. Only a shared interface can carry both. */
     private Optional<Segment> segmentOf(String address) {
         IpAddress own = IpAddress.parse(address);
-        return session
-                .read(PagedList.single(stub -> stub.listSegments(ListSegmentsRequest.newBuilder()
-                        .setPageSize(PAGE_SIZE_MAX)
-                        .build())))
-                .getSegmentsList()
-                .stream()
+        return session.read(ObjectPages.segments()).getSegmentsList().stream()
                 .filter(segment -> !segment.getPrefix().isEmpty()
                         && InterfacePrefix.parse(segment.getPrefix()).contains(own))
                 .findFirst();

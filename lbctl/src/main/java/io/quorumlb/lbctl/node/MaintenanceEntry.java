@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.node;
 
+import io.quorumlb.lbctl.output.NameList;
 import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
 import io.quorumlb.proto.v1.NodeGateway;
 import io.quorumlb.proto.v1.Vip;
@@ -17,8 +18,6 @@ final class MaintenanceEntry extends MaintenanceProgress {
     private static final Duration QUIET_PERIOD = Duration.ofSeconds(5);
 
     private static final Duration RATE_REPORT_INTERVAL = Duration.ofSeconds(2);
-
-    private static final int NAMES_MAX = 3;
 
     private final IdleTimer idle = new IdleTimer();
     private long rateReportedNanos = System.nanoTime();
@@ -112,9 +111,8 @@ final class MaintenanceEntry extends MaintenanceProgress {
     }
 
     private static String names(List<Vip> vips) {
-        String named = vips.stream().limit(NAMES_MAX).map(Vip::getAddress).collect(Collectors.joining(", "));
-        String more = vips.size() > NAMES_MAX ? " and %d more".formatted(vips.size() - NAMES_MAX) : "";
-        return (vips.size() == 1 ? "VIP " : "VIPs ") + named + more;
+        return (vips.size() == 1 ? "VIP " : "VIPs ")
+                + NameList.of(vips.stream().map(Vip::getAddress).toList());
     }
 
     private static List<NodeGateway> gatewaysNotMoved(GetNodeMaintenanceResponse response) {

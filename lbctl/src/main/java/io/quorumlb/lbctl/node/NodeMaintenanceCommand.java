@@ -6,6 +6,7 @@ import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.GetNodeMaintenanceRequest;
 import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
+import io.quorumlb.proto.v1.ListVipsRequest;
 import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -99,7 +100,22 @@ public final class NodeMaintenanceCommand implements SessionCommand {
         GetNodeMaintenanceResponse last =
                 session.pollUntil(DEFAULT_TIMEOUT, stub -> stub.getNodeMaintenance(query), progress::update);
         session.print(last, (response, page) -> page.line(progress.summary(response)));
+        if (!on && progress.isDone()) {
+            suggestRebalance(session);
+        }
         return progress.isDone() ? ExitCode.SUCCESS : ExitCode.FAILURE;
+    }
+
+    private static void suggestRebalance(Session session) {
+        var request = ListVipsRequest.newBuilder().setPageSize(1).build();
+        try {
+            int moves = session.query(stub -> stub.listVips(request)).getRebalanceMoves();
+            if (moves > 0) {
+                session.report("VIPs do not return by themselves: 'lbctl vip rebalance' would move " + moves);
+            }
+        } catch (CommandFailure _) {
+            // The maintenance has ended, and an older node has no owned VIPs.
+        }
     }
 
     private static boolean isAction(String argument) {

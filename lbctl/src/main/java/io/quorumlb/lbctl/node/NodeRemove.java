@@ -5,6 +5,7 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.RemoveNodeRequest;
+import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -16,12 +17,16 @@ import picocli.CommandLine.Parameters;
         },
         footer = "lbctl node remove n4")
 public final class NodeRemove implements SessionCommand {
+    /** The responding node first waits up to 3 s for the new owners of the VIPs; three endpoints share this time. */
+    static final Duration VIP_TAKEOVER = Duration.ofSeconds(10);
+
     @Parameters(paramLabel = "NODE", converter = NodeIdConverter.class, description = "Node ID.")
     private String node = "";
 
     @Override
     public ExitCode run(Session session) {
         var request = RemoveNodeRequest.newBuilder().setId(node).build();
+        session.allowLongerRequests(VIP_TAKEOVER);
         return session.write(
                 stub -> stub.removeNode(request), (_, page) -> page.line("node %s removed".formatted(node)));
     }

@@ -10,7 +10,7 @@ import io.quorumlb.proto.v1.ListPoolsRequest;
 public final class MemberSetupHint {
     private MemberSetupHint() {}
 
-    /** Prints the reminder if the pool is direct. Call it after a write that adds a member or a VIP to the pool. */
+    /** Prints the reminder if the pool is direct. Call it after a write that adds a member and has no warnings. */
     public static void reportIfDirect(Session session, String pool) {
         var request = ListPoolsRequest.newBuilder().setName(pool).build();
         try {

@@ -69,7 +69,7 @@ public final class SegmentFinder {
                 .formatted(
                         member,
                         describe(segments),
-                        member.family(),
+                        member.family().label(),
                         segments.size() == 1 ? segments.getFirst().getName() : "SEGMENT");
     }
 

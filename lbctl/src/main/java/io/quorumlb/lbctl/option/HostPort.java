@@ -11,7 +11,8 @@ import io.quorumlb.net.IpFamily;
  * @param port 1..65535, or 0 if the argument has none
  */
 public record HostPort(IpAddress address, int port) {
-    private static final int PORT_MAX = 65_535;
+    /** The highest TCP or UDP port. */
+    public static final int PORT_MAX = 65_535;
 
     /**
      * Parses ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT.
@@ -20,6 +21,7 @@ public record HostPort(IpAddress address, int port) {
      * @throws CommandFailure if the address or the port is invalid
      */
     public static HostPort parse(String label, String text) {
+        rejectOtherNotations(label, text);
         int close = text.indexOf(']');
         if (text.startsWith("[") && close > 0) {
             String rest = text.substring(close + 1);
@@ -27,13 +29,13 @@ public record HostPort(IpAddress address, int port) {
                 throw usageError("%s: '%s' must be ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT".formatted(label, text));
             }
             return new HostPort(
-                    address(label, text.substring(1, close)), rest.isEmpty() ? 0 : port(label, rest.substring(1)));
+                    parseAddress(label, text.substring(1, close)), rest.isEmpty() ? 0 : port(label, rest.substring(1)));
         }
         int colon = text.indexOf(':');
         boolean hasPort = colon >= 0 && colon == text.lastIndexOf(':');
         return hasPort
-                ? new HostPort(address(label, text.substring(0, colon)), port(label, text.substring(colon + 1)))
-                : new HostPort(address(label, text), 0);
+                ? new HostPort(parseAddress(label, text.substring(0, colon)), port(label, text.substring(colon + 1)))
+                : new HostPort(parseAddress(label, text), 0);
     }
 
     /**
@@ -42,6 +44,30 @@ public record HostPort(IpAddress address, int port) {
      * @throws CommandFailure if the address is invalid
      */
     public static IpAddress address(String label, String text) {
+        HostPort parsed = parse(label, text);
+        if (parsed.port != 0) {
+            throw usageError("%s: '%s' must not have a port; write %s".formatted(label, text, parsed.address));
+        }
+        return parsed.address;
+    }
+
+    /** The address parser would report these as malformed IPv4 or IPv6, which does not point to the mistake. */
+    private static void rejectOtherNotations(String label, String text) {
+        if (text.contains("://")) {
+            throw usageError("%s: '%s' is a URL; give only the IP address and any port".formatted(label, text));
+        }
+        if (text.contains(",")) {
+            throw usageError("%s: '%s' contains a comma; give one address per argument".formatted(label, text));
+        }
+        if (text.matches(".+/[0-9]{1,3}(:[0-9]+)?")) {
+            throw usageError("%s: '%s' has a prefix length; give the address without it".formatted(label, text));
+        }
+    }
+
+    private static IpAddress parseAddress(String label, String text) {
+        if (text.matches("[A-Za-z][A-Za-z0-9._-]*")) {
+            throw usageError("%s: '%s' is a name; give an IP address".formatted(label, text));
+        }
         try {
             return IpAddress.parse(text);
         } catch (IllegalArgumentException e) {

@@ -68,7 +68,7 @@ public final class ListenerMatchOptions {
             throw usageError("--port is required; or put the address in brackets and append the port, as in [%s]:80"
                     .formatted(vip));
         }
-        applyPorts(vipPort.or(() -> ports), parsedProtocol, listener);
+        applyPorts(vipPort.isPresent() ? "VIP port" : "--port", vipPort.or(() -> ports), parsedProtocol, listener);
         memberPort.ifPresent(listener::setMemberPort);
     }
 
@@ -77,10 +77,10 @@ public final class ListenerMatchOptions {
         return ports.isPresent() || protocol.equalsIgnoreCase("any");
     }
 
-    private void applyPorts(Optional<String> given, Protocol parsedProtocol, Listener.Builder listener) {
+    private void applyPorts(String label, Optional<String> given, Protocol parsedProtocol, Listener.Builder listener) {
         if (parsedProtocol == Protocol.PROTOCOL_ANY) {
             given.ifPresent(text -> {
-                throw usageError("--port '%s' is not valid with --protocol any, which has no ports".formatted(text));
+                throw usageError("%s '%s' is not valid with --protocol any, which has no ports".formatted(label, text));
             });
             return;
         }
@@ -92,7 +92,7 @@ public final class ListenerMatchOptions {
         }
         Matcher range = PORTS.matcher(text);
         if (!range.matches()) {
-            throw usageError("--port: '%s' is not a port, a range such as 8000-8100, or all".formatted(text));
+            throw usageError("%s: '%s' is not a port, a range such as 8000-8100, or all".formatted(label, text));
         }
         listener.setPort(Integer.parseInt(range.group(1)));
         Optional.ofNullable(range.group(2)).map(Integer::parseInt).ifPresent(listener::setPortLast);

@@ -40,14 +40,17 @@ public final class ForwardingText {
         return isNat(mode.getNumber()) ? Forwarding.FORWARDING_UNSPECIFIED : mode;
     }
 
-    /** Returns the client address that members see and the setup that they need, one message per line. */
+    /**
+     * Returns the client address that members see and the setup that they need, one message per line. The cluster itself
+     * warns about the setup for direct server return.
+     */
     public static List<String> consequences(Forwarding mode, String pool) {
         return switch (mode) {
             case FORWARDING_SOURCE_NAT ->
                 List.of(
                         "members need no change, but see a node's address instead of the client's",
                         "to keep the client's address, use --forwarding direct");
-            case FORWARDING_DIRECT -> List.of("members see the client's address", setupHint(pool));
+            case FORWARDING_DIRECT -> List.of("members see the client's address");
             case FORWARDING_NAT, FORWARDING_UNSPECIFIED, UNRECOGNIZED ->
                 List.of(
                         "members see the client's address",

@@ -39,7 +39,7 @@ public final class HealthMonitorType extends ObjectType<ListHealthMonitorsRespon
 
     @Override
     protected Table table(List<PoolMonitor> objects) {
-        var table = new ObjectTable("POOL", "TYPE", "ASKS", ">INTERVAL", ">TIMEOUT", ">FAST", ">RISE", ">FALL");
+        var table = new ObjectTable("POOL", "TYPE", "PROBE", ">INTERVAL", ">TIMEOUT", ">FAST", ">RISE", ">FALL");
         objects.forEach(entry -> {
             HealthMonitor monitor = entry.getMonitor();
             table.row(
@@ -55,6 +55,6 @@ public final class HealthMonitorType extends ObjectType<ListHealthMonitorsRespon
                     Cell.of(monitor.getRise()),
                     Cell.of(monitor.getFall()));
         });
-        return table.table().truncate("ASKS");
+        return table.table().truncate("PROBE");
     }
 }

@@ -5,11 +5,13 @@ import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.LabelOptions;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.EnumNames;
+import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.CreatePoolRequest;
 import io.quorumlb.proto.v1.CreatePoolResponse;
+import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.HashAlgorithm;
 import io.quorumlb.proto.v1.Pool;
 import picocli.CommandLine.Command;
@@ -74,7 +76,9 @@ public final class PoolCreate implements SessionCommand {
                 "pool " + name + " created",
                 (response, page) -> page.line("pool %s created with id %d, revision %d"
                         .formatted(name, response.getId(), response.getRevision())));
-        options.reportMemberSetup(session, name);
+        if (pool.getForwarding() == Forwarding.FORWARDING_DIRECT) {
+            session.report(ForwardingText.setupHint(name));
+        }
         return written;
     }
 }

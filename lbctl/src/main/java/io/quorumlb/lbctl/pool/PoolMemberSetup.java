@@ -64,6 +64,12 @@ public final class PoolMemberSetup implements SessionCommand {
         Pool pool =
                 ObjectUpdate.only(session.query(stub -> stub.listPools(request)).getPoolsList());
         Forwarding mode = forwarding.map(ForwardingText::parse).orElse(pool.getForwarding());
+        if (mode != Forwarding.FORWARDING_DIRECT && (permanent || !plannedVips.isEmpty())) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "%s applies only to forwarding direct, not to %s: remove it, or add --forwarding direct to prepare a change"
+                            .formatted(permanent ? "--permanent" : "--vip", ForwardingText.name(mode.getNumber())));
+        }
         List<String> script = switch (mode) {
             case FORWARDING_DIRECT ->
                 permanent

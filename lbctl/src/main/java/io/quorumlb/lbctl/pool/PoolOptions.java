@@ -6,8 +6,6 @@ import io.quorumlb.lbctl.option.MonitorOptions;
 import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
-import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.PoolGuards;
 import java.util.Optional;
@@ -66,13 +64,6 @@ final class PoolOptions {
             desired.mergeGuards(guards.guards());
         }
         applyFollow(desired);
-    }
-
-    /** Reminds the user of the members' setup if the options select direct server return. */
-    void reportMemberSetup(Session session, String pool) {
-        if (forwarding.map(ForwardingText::parse).equals(Optional.of(Forwarding.FORWARDING_DIRECT))) {
-            session.report(ForwardingText.setupHint(pool));
-        }
     }
 
     private void applyFollow(Pool.Builder desired) {

@@ -39,9 +39,7 @@ public final class PoolSet implements SessionCommand {
     public ExitCode run(Session session) {
         // Validate the options before sending any request.
         var _ = update(Pool.newBuilder().setFollow(name).setPort(1).build());
-        ExitCode written = new PoolType().update(session, name, this::update);
-        options.reportMemberSetup(session, name);
-        return written;
+        return new PoolType().update(session, name, this::update);
     }
 
     private Pool update(Pool before) {

@@ -74,7 +74,7 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
                 "ALGORITHM",
                 ">SLOTS",
                 "MONITOR",
-                "ASKS",
+                "PROBE",
                 ">INTERVAL",
                 ">TIMEOUT",
                 ">FAST",
@@ -111,6 +111,6 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
         boolean natOnly = objects.stream().allMatch(pool -> ForwardingText.isNat(pool.getForwardingValue()));
         return table.table()
                 .wideOnly("TIMEOUT", "FAST", "RISE", "FALL", "MIN-ELIGIBLE", natOnly ? "FORWARDING" : "ALGORITHM")
-                .truncate("ASKS");
+                .truncate("PROBE");
     }
 }

@@ -103,9 +103,10 @@ public final class SegmentSet implements SessionCommand {
         }
     }
 
-    /** Returns the addresses in their canonical form. */
+    /** Returns the addresses in their canonical form. Also accepts NODE=ADDRESS, the form of {@code --add-source}. */
     private List<String> removedSources() {
         return removedSources.stream()
+                .map(text -> text.substring(text.indexOf('=') + 1))
                 .map(text -> HostPort.address("--remove-source", text).toString())
                 .toList();
     }

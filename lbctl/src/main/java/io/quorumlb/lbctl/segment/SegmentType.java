@@ -37,7 +37,7 @@ public final class SegmentType extends ObjectType<ListSegmentsResponse, Segment>
 
     @Override
     protected Table table(List<Segment> objects) {
-        var table = new ObjectTable("SEGMENT", ">ID", "PREFIX", "GATEWAYS", "AWAY FROM HOME", "ROUTER", "SOURCES");
+        var table = new ObjectTable("SEGMENT", ">ID", "PREFIX", "GATEWAYS", "FAILED OVER", "ROUTER", "SOURCES");
         objects.forEach(segment -> table.row(
                 segment.getId(),
                 segment.getLabelsMap(),
@@ -68,7 +68,7 @@ public final class SegmentType extends ObjectType<ListSegmentsResponse, Segment>
                                                 gateway.getNode(),
                                                 gateway.getOwner()),
                                 Cell.Tone.WARNING)));
-        return table.table().wideOnly("AWAY FROM HOME", "SOURCES").truncate("GATEWAYS");
+        return table.table().wideOnly("FAILED OVER", "SOURCES").truncate("GATEWAYS");
     }
 
     private static Cell bothFamilies(String ipv4, String ipv6) {

@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.service;
 
+import io.quorumlb.lbctl.object.AddressName;
 import io.quorumlb.lbctl.option.HostPort;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -17,7 +18,7 @@ record MemberArgument(String name, HostPort endpoint) {
      * Parses arguments of the form {@code [NAME=]ADDRESS[:PORT]}. An unnamed member is named after its address, and
      * also after its port if the address occurs twice.
      *
-     * @param defaultPort the listener's first port; 0 if it has none
+     * @param defaultPort the port of a member that names none; 0 if each must name one
      * @throws CommandFailure if an argument is malformed, repeated, or of another address family than the VIP
      */
     static List<MemberArgument> parseAll(List<String> arguments, IpAddress vip, int defaultPort) {
@@ -51,7 +52,7 @@ record MemberArgument(String name, HostPort endpoint) {
     }
 
     private MemberArgument withDefaultName(long addressUses) {
-        String address = endpoint.address().toString().replace(':', '-');
+        String address = AddressName.of(endpoint.address());
         return name.isEmpty()
                 ? new MemberArgument(addressUses > 1 ? address + "_" + endpoint.port() : address, endpoint)
                 : this;

@@ -20,10 +20,13 @@ import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.ApplyResponse;
+import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.ListenerOrBuilder;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.Site;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +72,7 @@ public final class ServiceCreate implements SessionCommand {
             arity = "1..*",
             paramLabel = "MEMBER",
             description = "A server, as [NAME=]ADDRESS[:PORT]. The name defaults to the address, and the port to"
-                    + " the VIP's.")
+                    + " --member-port or the VIP's.")
     private List<String> members = new ArrayList<>();
 
     @Option(
@@ -107,6 +110,7 @@ public final class ServiceCreate implements SessionCommand {
     public ExitCode run(Session session) {
         WaitLevel level = wait.level(WaitLevel.SERVING);
         Site service = manifest(session);
+        warnOfUntranslatedPorts(service, session);
         var creation = new ServiceCreation(session, service);
         if (dryRun) {
             session.print(creation.plan(), ApplyView.PLANNED);
@@ -125,22 +129,16 @@ public final class ServiceCreate implements SessionCommand {
 
     /** Validates all arguments before it sends a request. */
     private Site manifest(Session session) {
-        Listener.Builder listener =
-                Listener.newBuilder().setName(name).setPool(name).putAllLabels(labels.labels());
-        listenerOptions.applyTo(listener);
-        if (vip.matches("[0-9.]+|\\[[^\\]]+\\]") && !match.selectsPorts()) {
-            throw new CommandFailure(
-                    ExitCode.USAGE, "VIP:PORT: '%1$s' has no port; write for example %1$s:80".formatted(vip));
-        }
-        match.applyTo(vip, listener);
+        Listener listener = listener();
         IpAddress address = HostPort.address("VIP", listener.getVip());
-        List<MemberArgument> parsed = MemberArgument.parseAll(members, address, listener.getPort());
+        HealthMonitor check = monitor.newServiceMonitor(listener.getProtocol());
+        List<MemberArgument> parsed = MemberArgument.parseAll(members, address, defaultMemberPort(listener, check));
         Site.Builder service = Site.newBuilder()
                 .addListeners(listener)
                 .addPools(Pool.newBuilder()
                         .setName(name)
                         .setForwarding(ForwardingText.parse(forwarding))
-                        .setMonitor(monitor.newServiceMonitor(listener.getProtocol()))
+                        .setMonitor(check)
                         .putAllLabels(labels.labels()));
         SegmentFinder segments = SegmentFinder.read(session);
         for (MemberArgument member : parsed) {
@@ -153,6 +151,55 @@ public final class ServiceCreate implements SessionCommand {
                     .putAllLabels(labels.labels()));
         }
         return service.build();
+    }
+
+    private Listener listener() {
+        if (name.contains(":")) {
+            throw usageError(
+                    "NAME: '%s' looks like an address; the service's name comes before the VIP".formatted(name));
+        }
+        if (vip.matches("[0-9.]+|\\[[^\\]]+\\]") && !match.selectsPorts()) {
+            throw usageError("VIP:PORT: '%1$s' has no port; write for example %1$s:80".formatted(vip));
+        }
+        Listener.Builder listener =
+                Listener.newBuilder().setName(name).setPool(name).putAllLabels(labels.labels());
+        listenerOptions.applyTo(listener);
+        match.applyTo(vip, listener);
+        // The members inherit this port, so the cluster would blame one of them.
+        if (!matchesAllPorts(listener) && (listener.getPort() < 1 || listener.getPort() > HostPort.PORT_MAX)) {
+            throw usageError("VIP: the port must be 1..%d, got '%d'".formatted(HostPort.PORT_MAX, listener.getPort()));
+        }
+        return listener.build();
+    }
+
+    private static boolean matchesAllPorts(ListenerOrBuilder listener) {
+        return listener.getAllPorts() || listener.getProtocol() == Protocol.PROTOCOL_ANY;
+    }
+
+    /** Returns the port that receives the traffic, so that the health check covers it; or else the probed port, or 0. */
+    private static int defaultMemberPort(Listener listener, HealthMonitor check) {
+        if (listener.getMemberPort() != 0) {
+            return listener.getMemberPort();
+        }
+        return matchesAllPorts(listener) ? check.getPort() : listener.getPort();
+    }
+
+    /** A member port outside the listener's range suggests that the user expects a translation. */
+    private static void warnOfUntranslatedPorts(Site service, Session session) {
+        Listener listener = service.getListeners(0);
+        if (listener.getPortLast() > listener.getPort()
+                && service.getMembersList().stream()
+                        .map(member ->
+                                HostPort.parse("MEMBER", member.getAddress()).port())
+                        .anyMatch(port -> port < listener.getPort() || port > listener.getPortLast())) {
+            session.report(
+                    "warning: a port range is not translated: members receive ports %d-%d, and their own port only selects the health check"
+                            .formatted(listener.getPort(), listener.getPortLast()));
+        }
+    }
+
+    private static CommandFailure usageError(String message) {
+        return new CommandFailure(ExitCode.USAGE, message);
     }
 
     private void show(ApplyResponse response, Site service, Page page) {

@@ -2,6 +2,8 @@ package io.quorumlb.lbctl.service;
 
 import io.quorumlb.lbctl.object.ObjectPages;
 import io.quorumlb.lbctl.output.EnumNames;
+import io.quorumlb.lbctl.output.ForwardingText;
+import io.quorumlb.lbctl.output.ListenerText;
 import io.quorumlb.lbctl.output.NameList;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -10,15 +12,19 @@ import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ChangeVerb;
+import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.ObjectChange;
 import io.quorumlb.proto.v1.ObjectKind;
+import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -26,6 +32,8 @@ import java.util.stream.Collectors;
  * creates objects, and the write then requires the revision of that dry run.
  */
 final class ServiceCreation {
+    private static final int DIFFERENCES_MAX = 5;
+
     private final Session session;
     private final ApplyRequest request;
     private final String name;
@@ -44,7 +52,9 @@ final class ServiceCreation {
      */
     ApplyResponse commit() {
         return ConflictRetry.run(() -> {
-            ApplyResponse plan = plan();
+            // The write repeats the warnings of the dry run.
+            ApplyResponse plan =
+                    plan(response -> response.toBuilder().clearWarnings().build());
             var write = request.toBuilder()
                     .setOptions(WriteOptions.newBuilder().setExpectedRevision(plan.getRevision()))
                     .build();
@@ -58,7 +68,12 @@ final class ServiceCreation {
      * @throws CommandFailure as {@link #commit}
      */
     ApplyResponse plan() {
-        ApplyResponse plan = dryRun();
+        return plan(UnaryOperator.identity());
+    }
+
+    /** Filters the response before the session prints its warnings. */
+    private ApplyResponse plan(UnaryOperator<ApplyResponse> filter) {
+        ApplyResponse plan = dryRun(filter);
         long created = plan.getChangesList().stream()
                 .filter(change -> change.getVerb() == ChangeVerb.CHANGE_VERB_CREATE)
                 .count();
@@ -72,9 +87,7 @@ final class ServiceCreation {
         }
         Set<String> given =
                 request.getSite().getMembersList().stream().map(Member::getName).collect(Collectors.toSet());
-        List<String> others = session.read(ObjectPages.members(name)).getMembersList().stream()
-                .map(MemberStatus::getMember)
-                .filter(member -> member.getAdmin() != AdminState.ADMIN_STATE_RETIRED)
+        List<String> others = existingMembers().stream()
                 .map(Member::getName)
                 .filter(member -> !given.contains(member))
                 .toList();
@@ -85,12 +98,13 @@ final class ServiceCreation {
     }
 
     /** A rejection of an update to existing objects would mislead, because no update was requested. */
-    private ApplyResponse dryRun() {
+    private ApplyResponse dryRun(UnaryOperator<ApplyResponse> filter) {
         try {
-            return session.query(
-                    stub -> stub.apply(request.toBuilder().setDryRun(true).build()));
+            return session.query(stub ->
+                    filter.apply(stub.apply(request.toBuilder().setDryRun(true).build())));
         } catch (CommandFailure failure) {
-            if (failure.rejection().isPresent() && !existingObjects().isEmpty()) {
+            if (failure.rejection().isPresent()
+                    && (existingListener().isPresent() || existingPool().isPresent())) {
                 throw nameInUse(List.of());
             }
             throw failure;
@@ -104,31 +118,51 @@ final class ServiceCreation {
                 : "%s would change: %s".formatted(object, String.join(", ", change.getDetailsList()));
     }
 
-    private List<String> existingObjects() {
-        List<String> kinds = new ArrayList<>();
-        if (session.read(ObjectPages.listeners()).getListenersList().stream()
-                .anyMatch(listener -> listener.getName().equals(name))) {
-            kinds.add("listener");
-        }
-        if (session.read(ObjectPages.pools()).getPoolsList().stream()
-                .anyMatch(pool -> pool.getName().equals(name))) {
-            kinds.add("pool");
-        }
-        return kinds;
+    private Optional<Listener> existingListener() {
+        return session.read(ObjectPages.listeners()).getListenersList().stream()
+                .filter(listener -> listener.getName().equals(name))
+                .findFirst();
     }
 
+    private Optional<Pool> existingPool() {
+        return session.read(ObjectPages.pools()).getPoolsList().stream()
+                .filter(pool -> pool.getName().equals(name))
+                .findFirst();
+    }
+
+    private List<Member> existingMembers() {
+        return session.read(ObjectPages.members(name)).getMembersList().stream()
+                .map(MemberStatus::getMember)
+                .filter(member -> member.getAdmin() != AdminState.ADMIN_STATE_RETIRED)
+                .toList();
+    }
+
+    /** Lists the differences, or describes the existing service if they are unknown. */
     private CommandFailure nameInUse(List<String> differences) {
-        List<String> kinds = existingObjects();
+        Optional<Listener> listener = existingListener();
+        Optional<Pool> pool = existingPool();
         List<String> lines = new ArrayList<>();
-        lines.add(
-                kinds.size() == 1
-                        ? "rejected: %s '%s' exists already; nothing was changed".formatted(kinds.getFirst(), name)
-                        : "rejected: service '%s' exists already with other settings; nothing was changed"
-                                .formatted(name));
-        if (kinds.size() != 1) {
-            differences.stream().limit(5).forEach(difference -> lines.add("  " + difference));
+        if (listener.isPresent() && pool.isPresent()) {
+            lines.add("rejected: service '%s' exists already with other settings; nothing was changed".formatted(name));
+            differences.stream().limit(DIFFERENCES_MAX).forEach(difference -> lines.add("  " + difference));
+            if (differences.isEmpty()) {
+                lines.add("  it forwards %s to %s, with %s"
+                        .formatted(
+                                ListenerText.address(listener.get()),
+                                describeMembers(),
+                                ForwardingText.name(pool.get().getForwardingValue())));
+            }
+        } else {
+            lines.add("rejected: %s '%s' exists already; nothing was changed"
+                    .formatted(listener.isPresent() ? "listener" : "pool", name));
         }
         lines.add("choose another name, or change the objects with 'lbctl listener', 'lbctl pool' and 'lbctl member'");
         return new CommandFailure(ExitCode.FAILURE, lines);
+    }
+
+    private String describeMembers() {
+        List<String> addresses =
+                existingMembers().stream().map(Member::getAddress).toList();
+        return addresses.isEmpty() ? "no members" : NameList.of(addresses);
     }
 }

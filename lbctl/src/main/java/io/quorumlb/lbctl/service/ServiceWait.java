@@ -1,10 +1,12 @@
 package io.quorumlb.lbctl.service;
 
 import io.quorumlb.lbctl.output.EnumNames;
+import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.TimeBudget;
 import io.quorumlb.lbctl.session.Session;
+import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.Health;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ListMembersRequest;
@@ -64,10 +66,21 @@ final class ServiceWait {
                         service.getWanted(),
                         service.getVipOwner().isEmpty() ? "" : ", VIP on " + service.getVipOwner()));
         if (!serving) {
-            session.report("the service stays configured and serves once this is fixed: see 'lbctl service show %s'"
-                    .formatted(name));
+            reportNextSteps(service);
         }
         return serving ? ExitCode.SUCCESS : ExitCode.FAILURE;
+    }
+
+    private void reportNextSteps(ServiceStatus service) {
+        if (service.getForwarding() == Forwarding.FORWARDING_DIRECT && service.getServing() < service.getWanted()) {
+            session.report(ForwardingText.setupHint(name));
+        }
+        session.report("the service stays configured and %s: see 'lbctl service show %s'"
+                .formatted(
+                        service.getState() == ServiceState.SERVICE_STATE_DEGRADED
+                                ? "already serves clients"
+                                : "serves once this is fixed",
+                        name));
     }
 
     private Optional<ServiceStatus> find(ListServicesResponse response) {

@@ -126,7 +126,9 @@ final class ClusterClient implements AutoCloseable {
                 case CredentialsException e -> StatusMessages.failure(e);
                 case UnknownOutcomeException e ->
                     StatusMessages.failure(
-                            e.failures(), "the write may still be committed: check before you retry; ", budget.limit());
+                            e.failures(),
+                            "the write may still be committed: check 'lbctl status' and 'lbctl history' first, then ",
+                            budget.limit());
                 case UnavailableException e -> StatusMessages.failure(e.failures(), unavailableNote, budget.limit());
             };
         }

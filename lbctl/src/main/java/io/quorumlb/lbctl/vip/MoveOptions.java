@@ -3,8 +3,10 @@ package io.quorumlb.lbctl.vip;
 import com.google.protobuf.Message;
 import io.quorumlb.lbctl.object.ObjectPages;
 import io.quorumlb.lbctl.option.WaitLevel;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.NameList;
 import io.quorumlb.lbctl.output.Page;
+import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
@@ -25,6 +27,9 @@ import picocli.CommandLine.Option;
 /** The options, output and wait that {@code vip move} and {@code vip rebalance} share. */
 final class MoveOptions {
     private static final Duration WAIT_MAX = Duration.ofSeconds(60);
+
+    /** A node waits up to 2 s for silent peers before it plans, which exceeds its share of the usual timeout. */
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(15);
 
     @Option(names = "--dry-run", description = "Show the moves without making them.")
     private boolean dryRun;
@@ -47,7 +52,13 @@ final class MoveOptions {
      */
     <R extends Message> ExitCode move(
             Session session, Function<ControlServiceBlockingStub, R> call, Function<R, List<VipMove>> moves) {
-        R response = session.writeSilently(call);
+        if (level.compareTo(WaitLevel.INSTALLED) > 0) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "--wait: '%s' does not apply to a VIP; use committed or installed"
+                            .formatted(EnumNames.lower(level.name())));
+        }
+        R response = session.writeSilently(WRITE_TIMEOUT, call);
         List<VipMove> made = moves.apply(response);
         session.print(response, (_, page) -> show(made, page));
         return dryRun || made.isEmpty() || level.compareTo(WaitLevel.COMMITTED) <= 0
