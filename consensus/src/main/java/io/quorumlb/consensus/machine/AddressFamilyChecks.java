@@ -98,7 +98,8 @@ final class AddressFamilyChecks {
                 Rejected rejection = Rejections.invalid(
                         "listener.vip",
                         "VIP %s is %s, but %s in the same pool is not: a pool and its listeners must use one address family"
-                                .formatted(listener.vip(), listener.vip().family().label(), mismatch.get()));
+                                .formatted(
+                                        listener.vip(), listener.vip().family().label(), mismatch.get()));
                 return Optional.of(new ValidationError(entry.getValue(), rejection));
             }
         }

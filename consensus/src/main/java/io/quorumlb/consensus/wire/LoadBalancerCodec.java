@@ -53,7 +53,8 @@ public final class LoadBalancerCodec {
         }
         IpAddress vip = WireField.parse(field, text, IpAddress::parse);
         if (vip.family() != family) {
-            throw new IllegalArgumentException("%s: %s is %s, %s expected".formatted(field, vip, vip.family().label(), family.label()));
+            throw new IllegalArgumentException("%s: %s is %s, %s expected"
+                    .formatted(field, vip, vip.family().label(), family.label()));
         }
         return Optional.of(vip);
     }

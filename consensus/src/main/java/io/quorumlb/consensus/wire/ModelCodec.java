@@ -148,8 +148,8 @@ public final class ModelCodec {
         }
         IpPrefix prefix = WireField.parse(field, text, IpPrefix::parse);
         if (prefix.family() != family) {
-            throw new IllegalArgumentException(
-                    "%s: %s is %s, %s expected".formatted(field, prefix, prefix.family().label(), family.label()));
+            throw new IllegalArgumentException("%s: %s is %s, %s expected"
+                    .formatted(field, prefix, prefix.family().label(), family.label()));
         }
         return Optional.of(new Segment.Network(prefix, ofFamily, router, sourcesOfFamily));
     }

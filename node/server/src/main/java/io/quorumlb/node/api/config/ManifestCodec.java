@@ -93,7 +93,11 @@ public final class ManifestCodec {
             throw ApiErrors.invalid(
                     path + (prefix.family() == IpFamily.IPV4 ? ".prefix" : ".prefix6"),
                     "%s: node '%s' has no address in %s and would withdraw all its %s VIPs: give every node an address there first (links in node.yaml)"
-                            .formatted(path, state.settings().self(), prefix, prefix.family().label()));
+                            .formatted(
+                                    path,
+                                    state.settings().self(),
+                                    prefix,
+                                    prefix.family().label()));
         });
         return segment;
     }
