@@ -69,7 +69,7 @@ class MonitorCommandsTest {
     }
 
     @Test
-    void theListFollowsItsPages() {
+    void listFetchesAllPages() {
         node.answers("ListHealthMonitors", page("t1", "a", HTTP)).answers("ListHealthMonitors", page("", "b", UDP));
         CommandResult.at(node, "monitor list -o wide -l site=a")
                 .endsWith(ExitCode.SUCCESS)
@@ -86,7 +86,7 @@ class MonitorCommandsTest {
     }
 
     @Test
-    void oneIsShownWithAllItsFields() {
+    void showPrintsAllFields() {
         node.answers("ListHealthMonitors", page("", "web", UDP));
         CommandResult ran = CommandResult.at(node, "monitor show web").endsWith(ExitCode.SUCCESS);
         assertTrue(ran.out().contains("monitor.expect                hex 706f6e67\n"), ran.out());
@@ -94,7 +94,7 @@ class MonitorCommandsTest {
     }
 
     @Test
-    void thePoolThatDoesNotExistIsSaid() {
+    void unknownPoolIsReported() {
         node.fails("ListHealthMonitors", Status.NOT_FOUND.withDescription("pool 'wbe' does not exist"));
         CommandResult.at(node, "monitor show wbe").endsWith(ExitCode.FAILURE).says("pool 'wbe' does not exist");
     }
@@ -140,7 +140,7 @@ class MonitorCommandsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("changes")
-    void whatIsNotNamedStays(String options, String present, String change, List<String> gone) {
+    void setKeepsOmittedFields(String options, String present, String change, List<String> gone) {
         var wanted = monitor(present).toBuilder().mergeFrom(monitor(change));
         if (change.contains("headers")) {
             wanted.clearHeaders().putAllHeaders(monitor(change).getHeadersMap());
@@ -164,7 +164,7 @@ class MonitorCommandsTest {
     }
 
     @Test
-    void aKeyIsNotSentInPlaceOfAnAuthority(@TempDir Path directory) throws IOException {
+    void privateKeyIsNotSentAsACa(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("ca.key");
         Files.writeString(file, "-----BEGIN EC PRIVATE KEY-----");
         CommandResult.at(node, "monitor set web --probe-ca " + file)
@@ -178,7 +178,7 @@ class MonitorCommandsTest {
     }
 
     @Test
-    void whatEachKindAsksIsListed() {
+    void listDescribesEachProbeType() {
         node.answers("ListHealthMonitors", page("t1", "a", HTTPS + " expect_status: '200' expect_body: 'ok'"))
                 .answers("ListHealthMonitors", page("", "b", GRPC + " service: 'a.B'"));
         String out = CommandResult.at(node, "monitor list -o wide")
@@ -189,7 +189,7 @@ class MonitorCommandsTest {
     }
 
     @Test
-    void whatIsSoAlreadyIsSaid() {
+    void setReportsNoChanges() {
         node.answers("ListHealthMonitors", page("", "web", HTTP));
         node.answers(
                 "SetHealthMonitor",
@@ -200,7 +200,7 @@ class MonitorCommandsTest {
     }
 
     @Test
-    void whoeverWasQuickerIsNotOverwritten() {
+    void setDoesNotOverwriteAConcurrentWrite() {
         node.answers("ListHealthMonitors", page("", "web", HTTP))
                 .fails(
                         "SetHealthMonitor",

@@ -43,7 +43,7 @@ class NodeMaintenanceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"on n2", "n2 on", "ON n2", "on n2 --wait"})
-    void theWordsMayComeInAnyOrder(String words) throws TextFormat.ParseException {
+    void actionAndNodeMayComeInAnyOrder(String words) throws TextFormat.ParseException {
         progress(
                 IN + "announced: true leader: 'n2' packets: 7 packets_age_millis: 9000",
                 GIVEN_AWAY + "packets: 7 packets_age_millis: 9000",
@@ -86,7 +86,7 @@ class NodeMaintenanceTest {
     }
 
     @Test
-    void whatIsNotGivenAwayInTimeIsSaid() throws TextFormat.ParseException {
+    void timeoutListsThePendingSteps() throws TextFormat.ParseException {
         progress(IN + "announced: true leader: 'n2' packets: 7");
         CommandResult ran = run("node maintenance on n2 --timeout 600ms").endsWith(ExitCode.FAILURE);
         assertEquals("""
@@ -95,7 +95,7 @@ class NodeMaintenanceTest {
     }
 
     @Test
-    void whoseCountersAreNotHeardIsNotCalledBusy() throws TextFormat.ParseException {
+    void missingCountersAreNotReportedAsTraffic() throws TextFormat.ParseException {
         progress(GIVEN_AWAY);
         CommandResult ran = run("node maintenance on n2 --timeout 3s").endsWith(ExitCode.FAILURE);
         assertEquals("""
@@ -104,7 +104,7 @@ class NodeMaintenanceTest {
     }
 
     @Test
-    void itIsBackOnceItCarriesTrafficAndItsGateways() throws TextFormat.ParseException {
+    void offWaitsForRoutesAndGateways() throws TextFormat.ParseException {
         String back = "node: 'n2' reachable: true leader: 'n3' ";
         String home = "gateways { segment: 'p2' addresses: '10.20.0.252' home: 'n2' owner: '%s' answered: true } ";
         progress(
@@ -131,7 +131,7 @@ class NodeMaintenanceTest {
     }
 
     @Test
-    void whoDoesNotWaitIsToldHowToSeeTheRest() throws TextFormat.ParseException {
+    void noWaitPrintsTheCommandThatWaits() throws TextFormat.ParseException {
         progress();
         CommandResult ran = run("node maintenance on n2 --no-wait").endsWith(ExitCode.SUCCESS);
         assertEquals(
@@ -140,7 +140,7 @@ class NodeMaintenanceTest {
     }
 
     @Test
-    void aRefusalSaysWhatStandsAgainstIt() {
+    void rejectionPrintsItsReason() {
         node.fails(
                 "SetNodeMaintenance",
                 Status.FAILED_PRECONDITION.withDescription("without n2 only n1 would be left; --force"));
@@ -160,7 +160,7 @@ class NodeMaintenanceTest {
                 "node maintenance on n1 n2| got 'on n1 n2'",
                 "node maintenance off n2 --force| --reason and --force apply only to 'on'",
             })
-    void aWrongLineSaysWhatIsRight(String line, String part) {
+    void usageErrorShowsTheExpectedForm(String line, String part) {
         var _ = run(line).endsWith(ExitCode.USAGE).says(part);
     }
 }

@@ -262,9 +262,9 @@ class WriteCommandsTest {
             value = {
                 "listener create l 10.99.0.10 --pool web                  | --port is required",
                 "listener create l 10.99.0.10:80 --port 81 --pool web     | --port '81' conflicts with port '80' of the VIP",
-                "listener create l 10.99.0.10:http --pool web             | --port: 'http' is not a port, a range",
+                "listener create l 10.99.0.10:http --pool web             | VIP port: 'http' is not a port, a range",
                 "listener create l fd00::1 --port 80-all --pool web       | --port: '80-all' is not a port",
-                "listener create l 10.99.0.10:80 --protocol any --pool web | --port '80' is not valid with --protocol any",
+                "listener create l 10.99.0.10:80 --protocol any --pool web | VIP port '80' is not valid with --protocol any",
                 "listener create l 10.99.0.10:80 --protocol sctp --pool web | --protocol: 'sctp' is not one of [tcp, udp, any]",
                 "listener create l [fd00::1:80 --pool web                 | VIP: '[fd00::1:80' is neither",
                 "listener create l 10.99.0.10:80 --pool web --when-empty open | --when-empty: 'open' is not one of drop",
@@ -272,7 +272,7 @@ class WriteCommandsTest {
                 "pool create p --monitor udp --payload-hex 0g             | --payload-hex: '0g' is not valid hexadecimal",
                 "pool create p --monitor udp --payload a --payload-hex 61 | --payload and --payload-hex are mutually exclusive"
             })
-    void whatCannotBeReadIsNotSent(String line, String words) {
+    void malformedArgumentsSendNoRequest(String line, String words) {
         CommandResult.at(node, line).endsWith(ExitCode.USAGE).says(words).writes("");
         assertEquals(0, node.requests().size());
     }
@@ -304,7 +304,7 @@ class WriteCommandsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("writes")
-    void sendsOneRequestAndSaysWhatWasWritten(
+    void writeSendsOneRequestAndPrintsTheResult(
             String line, String method, Message request, Message response, String done) {
         node.answers(method, response);
         CommandResult ran =
@@ -317,7 +317,7 @@ class WriteCommandsTest {
 
     @ParameterizedTest(name = "{0} -o json")
     @MethodSource("writes")
-    void programsSeeTheResponse(String line, String method, Message ignoredRequest, Message response, String ignored)
+    void jsonOutputIsTheResponse(String line, String method, Message ignoredRequest, Message response, String ignored)
             throws Exception {
         node.answers(method, response);
         CommandResult.at(node, line + " -o json")
@@ -339,7 +339,7 @@ class WriteCommandsTest {
         "DEADLINE_EXCEEDED, UNKNOWN, --timeout",
         "INTERNAL, UNKNOWN, node error"
     })
-    void errorsAreOneSentence(Status.Code code, ExitCode exit, String part) {
+    void errorIsOneLine(Status.Code code, ExitCode exit, String part) {
         node.fails(
                 "SetMemberWeight",
                 code.toStatus().withDescription("weight 200 is outside 0..100\n\tat io.quorumlb.Somewhere"));

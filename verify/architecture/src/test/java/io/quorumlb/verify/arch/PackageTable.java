@@ -363,7 +363,7 @@ final class PackageTable {
             lbctl(commands, "context", "file", "object", "option", "output", "run", "session");
         }
         lbctl("service", "listener", "member", "object", "option", "output", "run", "session");
-        lbctl("node", "ca", "context", "file", "option", "output", "run", "session");
+        lbctl("node", "ca", "context", "file", "object", "option", "output", "run", "session");
         shell(
                         "lbctl.ca",
                         "lbctl.file",
