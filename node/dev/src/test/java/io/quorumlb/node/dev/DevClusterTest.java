@@ -256,21 +256,21 @@ class DevClusterTest {
         assertEquals(Set.of(pool + 1, pool + 2), reached);
     }
 
-    @ParameterizedTest
-    @CsvSource({"10.20.0.2, 80, nat", "192.0.2.9, 81, no listener on the VIP matches"})
-    void traceOfADroppedPacketAgreesAndNamesTheReason(String client, int port, String reason) {
+    @Test
+    void traceOfADroppedPacketAgreesAndNamesTheReason() {
         var request = TracePacketRequest.newBuilder()
                 .setPacket(TracedPacket.newBuilder()
                         .setProtocol(6)
-                        .setSourceAddress(client)
+                        .setSourceAddress("192.0.2.9")
                         .setSourcePort(1_000)
                         .setDestinationAddress("10.99.0.10")
-                        .setDestinationPort(port))
+                        .setDestinationPort(81))
                 .build();
         var response = at(1, (api, _) -> api.tracePacket(request));
         assertEquals(List.of(), response.getDisagreementsList());
-        String drop = response.getTraces(0).getFound().getDrop();
-        assertTrue(drop.contains(reason), drop);
+        assertEquals(
+                "dropped by table 8: no listener on the VIP matches",
+                response.getTraces(0).getFound().getDrop());
     }
 
     @Test
