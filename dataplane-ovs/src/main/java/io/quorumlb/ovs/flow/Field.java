@@ -48,7 +48,6 @@ public enum Field {
     REG3("reg3", OxmClass.NXM_1, 3, 32, Format.HEX),
     REG4("reg4", OxmClass.NXM_1, 4, 32, Format.HEX),
     REG5("reg5", OxmClass.NXM_1, 5, 32, Format.HEX),
-    REG6("reg6", OxmClass.NXM_1, 6, 32, Format.HEX),
     REG7("reg7", OxmClass.NXM_1, 7, 32, Format.HEX),
     REG12("reg12", OxmClass.NXM_1, 12, 32, Format.HEX),
     REG13("reg13", OxmClass.NXM_1, 13, 32, Format.HEX),

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
-/** Handles packet-ins: rejects clients, forwards ICMP errors, responds to neighbour solicitations and releases source NAT connections. */
+/**
+ * Handles packet-ins: rejects clients, forwards ICMP errors, responds to neighbour solicitations and releases source NAT
+ * connections.
+ */
 final class PacketInHandler {
     private final CookieOwner owner;
     private final ConntrackZones zones;
@@ -27,7 +30,7 @@ final class PacketInHandler {
         this.intent = intent;
     }
 
-    /** Returns the frames to send in response to a packet-in. */
+    /** Returns the requests to send to the switch in response to a packet-in. */
     List<? extends PacketInResponse> handle(IncomingFrame packet) {
         long cookie = packet.cookie();
         if (!owner.owns(cookie)) {

@@ -20,7 +20,7 @@ final class LearnCodec {
     /** A field header and a bit offset. */
     private static final int SUBFIELD_BYTES = 6;
 
-    /** The fields that a learned flow may match. Open vSwitch dumps them with their NXM headers, however they were written. */
+    /** The fields that a learned flow may match, with the NXM headers that Open vSwitch always dumps for them. */
     private static final Map<Field, Integer> NXM_HEADERS = Map.of(
             Field.ETH_TYPE, 0x0000_0602,
             Field.IP_PROTO, 0x0000_0c01,

@@ -175,7 +175,7 @@ final class MessageDecoder extends ByteToMessageDecoder {
             case Wire.OFPMP_METER_STATS -> new Message.MeterDrops(xid, MeterCodec.decodeStatistics(in), more);
             case Wire.OFPMP_PORT_DESC -> new Message.Ports(xid, ports(in), more);
             case Wire.OFPMP_FLOW_MONITOR -> new Message.FlowUpdates(xid, FlowUpdateDecoder.decodeAll(in));
-            default -> throw new MalformedMessageException("multipart type must be 1, 7, 13 or 16, got " + type);
+            default -> throw new MalformedMessageException("multipart type must be 1, 7, 9, 10, 13 or 16, got " + type);
         };
     }
 

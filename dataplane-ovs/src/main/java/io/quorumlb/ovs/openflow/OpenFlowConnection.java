@@ -193,7 +193,7 @@ public final class OpenFlowConnection implements AutoCloseable {
     /**
      * Subscribes the connection to packet-ins.
      *
-     * @param packetInHandler receives the flow's cookie and the start of the frame, and returns the frames to send in
+     * @param packetInHandler receives the flow's cookie and the start of the frame, and returns the requests to send in
      *     response. It runs on the event loop, so it must not block or throw for any input
      */
     public void setPacketInHandler(Function<IncomingFrame, List<? extends PacketInResponse>> packetInHandler) {

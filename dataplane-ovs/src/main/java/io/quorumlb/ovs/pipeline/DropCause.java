@@ -67,9 +67,12 @@ public enum DropCause {
                     RELEASE,
                     PEER,
                     ICMP_REPAIR,
+                    DIRECT_REPLY,
+                    PROBE,
+                    PROBE_ERROR,
+                    CONNECTION_RATE,
                     FINGERPRINT,
                     MARKER -> Optional.empty();
-            case DIRECT_REPLY, PROBE, PROBE_ERROR, CONNECTION_RATE -> Optional.empty();
             case NAT_NEIGHBOUR -> Optional.of(NAT_NEIGHBOUR);
             case FRAGMENT -> Optional.of(FRAGMENT);
             case FAIL_CLOSE -> Optional.of(NO_MEMBER);

@@ -106,9 +106,13 @@ final class EgressFlows {
 
     /** Drops expired packets explicitly, because dec_ttl would send them through the switch's slow path. */
     static void dropExpired(PipelineTable table, IpFamily family, FlowList flows) {
+        dropExpired(table, 200, Headers.ip(family), flows);
+    }
+
+    /** Drops those of the given IP packets that have expired. */
+    static void dropExpired(PipelineTable table, int priority, Match packets, FlowList flows) {
         for (int ttl = 0; ttl <= TTL_EXPIRED_MAX; ttl++) {
-            flows.add(
-                    table, 200, Headers.ip(family).with(Field.IP_TTL, ttl), Cookie.of(Cookie.Kind.TTL, 0, table.id()));
+            flows.add(table, priority, packets.with(Field.IP_TTL, ttl), Cookie.of(Cookie.Kind.TTL, 0, table.id()));
         }
     }
 }

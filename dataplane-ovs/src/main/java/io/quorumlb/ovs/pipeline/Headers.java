@@ -70,12 +70,20 @@ final class Headers {
 
     /** Restricts a match to the source addresses in a prefix's network. */
     static Match fromNetwork(Match ip, InterfacePrefix prefix) {
-        Field field = source(prefix.address().family());
+        return ip.with(network(source(prefix.address().family()), prefix));
+    }
+
+    /** Restricts a match to the destination addresses in a prefix's network. */
+    static Match toNetwork(Match ip, InterfacePrefix prefix) {
+        return ip.with(network(destination(prefix.address().family()), prefix));
+    }
+
+    private static Match.Term network(Field field, InterfacePrefix prefix) {
         Match.Term all = term(field, prefix.address());
         int hostBits = field.bits() - prefix.length();
         long low = hostBits >= Long.SIZE ? 0 : -1L << hostBits;
         long high = hostBits <= Long.SIZE ? -1L : -1L << (hostBits - Long.SIZE);
-        return ip.with(new Match.Term(field, all.high(), all.value(), all.maskHigh() & high, all.mask() & low));
+        return new Match.Term(field, all.high(), all.value(), all.maskHigh() & high, all.mask() & low);
     }
 
     static Match to(Match ip, IpAddress destination) {

@@ -67,6 +67,7 @@ public final class Pipeline {
         HandoverFlows.shared(pipeline.flows);
         SortedSet<Forwarding> modes = modes(intent);
         modes.forEach(mode -> pipeline.flowsOf(mode).addShared());
+        // A switch with only nat pools keeps the released flows.
         if (modes.size() > 1) {
             SourceNatReplyFlows.addRelays(intent, pipeline.flows);
         }

@@ -99,13 +99,7 @@ final class SourceNatPeerFlows {
                 }
             }
             // An expiring packet of a client must not open a connection.
-            for (int ttl = 0; ttl <= 1; ttl++) {
-                flows.add(
-                        PipelineTable.FROM_PEER,
-                        150,
-                        withTtl(Headers.ip(family), ttl),
-                        Cookie.of(Cookie.Kind.TTL, 0, PipelineTable.FROM_PEER.id()));
-            }
+            EgressFlows.dropExpired(PipelineTable.FROM_PEER, 150, Headers.ip(family), flows);
         }
         classify(100, SourceNatState.known(Match.of()), toMember, PipelineTable.DRAIN);
         classify(10, Match.of(), List.of(), PipelineTable.UNKNOWN_CONNECTION);
@@ -132,7 +126,7 @@ final class SourceNatPeerFlows {
         flows.add(
                 PipelineTable.RETURNED,
                 100,
-                Headers.ip(family).with(Field.CT_MARK, SourceNatState.ASKED, SourceNatState.ASKED),
+                Headers.ip(family).with(Field.CT_MARK, SourceNatState.PASSED_ON, SourceNatState.PASSED_ON),
                 COOKIE,
                 new Instruction.ApplyActions(SourceNatState.restoreSender()),
                 goTo(PipelineTable.NEW_CONNECTION));
@@ -153,14 +147,14 @@ final class SourceNatPeerFlows {
             }
         }
         if (owner.isPresent()) {
-            addQuestions(port, vip, owner.get(), DIRECT_TTL);
+            passUnknownTo(port, vip, owner.get(), DIRECT_TTL);
         } else {
-            previous.ifPresent(mac -> addQuestions(port, vip, mac, FIRST_TTL));
+            previous.ifPresent(mac -> passUnknownTo(port, vip, mac, FIRST_TTL));
         }
     }
 
     /** A SYN opens a connection where it arrives. Any other unknown packet goes to the peer first. */
-    private void addQuestions(Port port, IpAddress vip, MacAddress peer, int ttl) {
+    private void passUnknownTo(Port port, IpAddress vip, MacAddress peer, int ttl) {
         List<Action> actions = new ArrayList<>();
         actions.add(SourceNatState.commit(intent.zones().memberSide(), SourceNatState.saveSender()));
         actions.addAll(send(port, to(peer), ttl));

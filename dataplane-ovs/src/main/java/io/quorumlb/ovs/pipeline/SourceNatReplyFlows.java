@@ -2,7 +2,6 @@ package io.quorumlb.ovs.pipeline;
 
 import static io.quorumlb.ovs.pipeline.Pipeline.goTo;
 
-import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
@@ -60,13 +59,7 @@ final class SourceNatReplyFlows {
             Port port = segment.port();
             segment.relayed().forEach((source, preferredOwner) -> {
                 Match packets = Headers.to(IngressFlows.toNode(port, source.family()), source);
-                for (int ttl = 0; ttl <= 1; ttl++) {
-                    flows.add(
-                            PipelineTable.INGRESS,
-                            TO_SOURCE + 1,
-                            packets.with(Field.IP_TTL, ttl),
-                            Cookie.of(Cookie.Kind.TTL, 0, PipelineTable.INGRESS.id()));
-                }
+                EgressFlows.dropExpired(PipelineTable.INGRESS, TO_SOURCE + 1, packets, flows);
                 flows.add(
                         PipelineTable.INGRESS,
                         TO_SOURCE,
@@ -155,8 +148,8 @@ final class SourceNatReplyFlows {
         for (SegmentPort segment : intent.segments().values()) {
             Port port = segment.port();
             Optional.ofNullable(segment.prefixes().get(family))
-                    .ifPresent(prefix ->
-                            addHop(ON_LINK, Headers.ip(family).with(within(prefix)), port, Optional.empty(), flows));
+                    .ifPresent(prefix -> addHop(
+                            ON_LINK, Headers.toNetwork(Headers.ip(family), prefix), port, Optional.empty(), flows));
             Optional<MacAddress> router = Optional.ofNullable(segment.router().get(family));
             if (port.number() == uplink.number()) {
                 uplinkRouter = uplinkRouter.or(() -> router);
@@ -177,24 +170,12 @@ final class SourceNatReplyFlows {
     }
 
     /** Returns the instruction that forwards to a next hop; without one, the Ethernet destination stays. */
-    static Instruction forward(Port port, Optional<MacAddress> hop) {
+    private static Instruction forward(Port port, Optional<MacAddress> hop) {
         List<Action> actions = new ArrayList<>();
         actions.add(new Action.DecTtl());
         actions.add(new Action.SetField(Field.ETH_SRC, port.mac().value()));
         hop.ifPresent(mac -> actions.add(new Action.SetField(Field.ETH_DST, mac.value())));
         actions.addAll(EgressFlows.output(port));
         return new Instruction.ApplyActions(actions);
-    }
-
-    private static Match.Term within(InterfacePrefix prefix) {
-        Field field = Headers.destination(prefix.address().family());
-        Match.Term exact = Headers.term(field, prefix.address());
-        int hostBits = field.bits() - prefix.length();
-        return new Match.Term(
-                field,
-                exact.high(),
-                exact.value(),
-                exact.maskHigh() & (-1L << Math.max(0, hostBits - Long.SIZE)),
-                hostBits >= Long.SIZE ? 0 : exact.mask() & (-1L << hostBits));
     }
 }

@@ -25,7 +25,7 @@ final class SourceNatState {
     static final long KNOWN = 1L << 27;
 
     /** Mark bit: the entry records a packet that this node has passed to a peer. */
-    static final long ASKED = 1L << 26;
+    static final long PASSED_ON = 1L << 26;
 
     static final long KNOWN_MEMBER = KNOWN | ConntrackFlows.MEMBER;
 
@@ -113,7 +113,9 @@ final class SourceNatState {
 
     /** Returns the actions that store the fields which change when a packet goes to a peer. */
     static Action[] saveSender() {
-        return new Action[] {ConntrackFlows.mark(ASKED), save(Field.ETH_SRC, LABEL_MAC), save(Field.IP_TTL, LABEL_TTL)};
+        return new Action[] {
+            ConntrackFlows.mark(PASSED_ON), save(Field.ETH_SRC, LABEL_MAC), save(Field.IP_TTL, LABEL_TTL)
+        };
     }
 
     /** Undoes the changes to a packet that a peer has returned. */

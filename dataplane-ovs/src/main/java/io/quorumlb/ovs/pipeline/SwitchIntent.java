@@ -60,32 +60,7 @@ public record SwitchIntent(
         pools = List.copyOf(pools);
     }
 
-    /** Creates an intent that drops the requests from segments and has no probes of VIPs. */
-    public SwitchIntent(
-            Port uplink,
-            SortedMap<IpFamily, MacAddress> nextHops,
-            SortedMap<String, SegmentPort> segments,
-            List<ServedListener> listeners,
-            List<ServedPool> pools,
-            SortedSet<IpAddress> routers,
-            SlotFunction slotFunction,
-            DatapathType datapath,
-            ConntrackZones zones) {
-        this(
-                uplink,
-                nextHops,
-                segments,
-                listeners,
-                pools,
-                routers,
-                slotFunction,
-                datapath,
-                zones,
-                false,
-                Optional.empty());
-    }
-
-    /** Creates the intent of a node without a configured zone range. */
+    /** Creates the intent of a node at feature level 1, without a configured zone range. */
     public SwitchIntent(
             Port uplink,
             SortedMap<IpFamily, MacAddress> nextHops,
@@ -161,12 +136,6 @@ public record SwitchIntent(
                 zones,
                 segmentClients,
                 probes);
-    }
-
-    /** Returns this intent with the given treatment of clients in segments. */
-    public SwitchIntent withSegmentClients(boolean handled) {
-        return new SwitchIntent(
-                uplink, nextHops, segments, listeners, pools, routers, slotFunction, datapath, zones, handled, probes);
     }
 
     /** Returns this intent with other probe paths. */

@@ -105,7 +105,6 @@ public final class TraceReader {
             case REJECT -> "the pool is empty and the listener rejects the client";
             case NAT_NEIGHBOUR ->
                 "the client is in a segment, which a nat pool cannot serve; use forwarding source_nat or direct";
-            case DIRECT_REPLY, PROBE, PROBE_ERROR, CONNECTION_RATE -> "the matching flow has no output";
             case UNKNOWN_PORT -> "no listener on the VIP matches";
             case MALFORMED -> "the packet lacks the ports of its protocol";
             case TTL -> "the TTL has expired";
@@ -136,6 +135,10 @@ public final class TraceReader {
                     SOURCE_NAT,
                     PEER,
                     ICMP_REPAIR,
+                    DIRECT_REPLY,
+                    PROBE,
+                    PROBE_ERROR,
+                    CONNECTION_RATE,
                     ASKED_VIP -> "the matching flow has no output";
         };
     }

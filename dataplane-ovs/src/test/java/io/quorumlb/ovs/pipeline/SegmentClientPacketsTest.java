@@ -102,7 +102,18 @@ public class SegmentClientPacketsTest {
             }
             return segment.withPrefixes(prefixes);
         });
-        return released.withSegments(segments).withSegmentClients(true);
+        return new SwitchIntent(
+                released.uplink(),
+                released.nextHops(),
+                segments,
+                released.listeners(),
+                released.pools(),
+                released.routers(),
+                released.slotFunction(),
+                released.datapath(),
+                released.zones(),
+                true,
+                released.probes());
     }
 
     private static String call(Namespace from, String kind, IpAddress source, IpAddress vip, int port) {

@@ -28,7 +28,6 @@ final class Classifier {
             Field.REG3,
             Field.REG4,
             Field.REG5,
-            Field.REG6,
             Field.REG7,
             Field.REG12,
             Field.REG13,

@@ -81,7 +81,6 @@ public final class FlowRules {
                     REG3,
                     REG4,
                     REG5,
-                    REG6,
                     REG7,
                     REG12,
                     REG13,

@@ -36,8 +36,8 @@ import java.util.function.UnaryOperator;
  * limit.
  *
  * <p>Differences from Open vSwitch: counters update immediately; among flows of equal priority the lower key wins,
- * which OpenFlow leaves undefined; flows never time out; meters never drop; actions and matches that quorumlb never writes are
- * unsupported.
+ * which OpenFlow leaves undefined; flows never time out; meters never drop; actions and matches that quorumlb
+ * never writes are unsupported.
  */
 public final class SimulatedSwitch implements Datapath {
     /** The failure modes of a change. */
