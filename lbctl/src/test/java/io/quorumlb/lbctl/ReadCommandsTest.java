@@ -80,6 +80,8 @@ class ReadCommandsTest {
                 Arguments.of("node drops", "GetCounters", TrafficSamples.counters(), ExitCode.FAILURE, "drops.txt"),
                 Arguments.of("audit", "ListAuditRecords", AuditSamples.records(), ExitCode.FAILURE, "audit.txt"),
                 Arguments.of(TRACE, "TracePacket", TrafficSamples.traced(), ExitCode.SUCCESS, "traced.txt"),
+                Arguments.of(
+                        TRACE, "TracePacket", TrafficSamples.translated(), ExitCode.SUCCESS, "traced-source-nat.txt"),
                 Arguments.of(TRACE, "TracePacket", TrafficSamples.disagreeing(), ExitCode.FAILURE, "disagreeing.txt"),
                 Arguments.of(TRACE, "TracePacket", TrafficSamples.halfTraced(), ExitCode.UNKNOWN, "half-traced.txt"),
                 Arguments.of("doctor", "Diagnose", DoctorSamples.ill(), ExitCode.FAILURE, "ill.txt"),

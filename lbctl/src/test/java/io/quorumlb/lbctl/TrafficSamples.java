@@ -3,6 +3,7 @@ package io.quorumlb.lbctl;
 import io.quorumlb.proto.v1.Count;
 import io.quorumlb.proto.v1.DropCause;
 import io.quorumlb.proto.v1.DropCounters;
+import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.GetCountersResponse;
 import io.quorumlb.proto.v1.ListenerCounters;
 import io.quorumlb.proto.v1.MemberCounters;
@@ -111,6 +112,17 @@ final class TrafficSamples {
                 .addTraces(trace("n1", 1, SlotSource.SLOT_SOURCE_TRACED))
                 .addTraces(trace("n2", 1, SlotSource.SLOT_SOURCE_SENT))
                 .build();
+    }
+
+    /** A source NAT pool behind an owned VIP. The second node has an additional source address. */
+    static TracePacketResponse translated() {
+        var response = traced().toBuilder();
+        response.getTracesBuilderList()
+                .forEach(trace ->
+                        trace.setForwarding(Forwarding.FORWARDING_SOURCE_NAT).setVipOwner("n2"));
+        response.getTracesBuilder(0).addSourceAddresses("10.20.0.251");
+        response.getTracesBuilder(1).addSourceAddresses("10.20.0.202").addSourceAddresses("10.20.0.252");
+        return response.build();
     }
 
     /** One node's switch would send it elsewhere, and one drops it. */

@@ -72,7 +72,7 @@ public final class Trace implements SessionCommand {
         response.getDisagreementsList().forEach(message -> page.line(new Cell("DISAGREE " + message, Cell.Tone.BAD)));
     }
 
-    /** Prints the VIP's owner and the pool's mode, once for all nodes that agree. */
+    /** Prints the VIP's owner and the pool's mode, once for all nodes that agree, and each node's source addresses. */
     private static void showContext(TracePacketResponse response, Page page) {
         response.getTracesList().stream()
                 .map(NodeTrace::getVipOwner)
@@ -85,6 +85,10 @@ public final class Trace implements SessionCommand {
                 .flatMap(Optional::stream)
                 .distinct()
                 .forEach(page::line);
+        response.getTracesList().stream()
+                .filter(trace -> trace.getSourceAddressesCount() > 0)
+                .forEach(trace -> page.line("%s translates the source to %s"
+                        .formatted(trace.getNode(), String.join(" or ", trace.getSourceAddressesList()))));
     }
 
     private static Optional<String> describeForwarding(NodeTrace trace) {

@@ -251,7 +251,12 @@ class DevClusterTest {
             assertEquals(List.of(), response.getDisagreementsList());
             response.getTracesList().stream()
                     .filter(trace -> trace.getFound().hasPort())
-                    .forEach(trace -> reached.add(trace.getMember()));
+                    .forEach(trace -> {
+                        reached.add(trace.getMember());
+                        String gateway = "10.60.0.25" + trace.getNode().substring(1);
+                        assertEquals(
+                                pool.equals("wiki") ? List.of(gateway) : List.of(), trace.getSourceAddressesList());
+                    });
         }
         assertEquals(Set.of(pool + 1, pool + 2), reached);
     }

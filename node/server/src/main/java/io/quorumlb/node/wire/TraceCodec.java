@@ -1,7 +1,9 @@
 package io.quorumlb.node.wire;
 
 import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.wire.WireEnum;
 import io.quorumlb.consensus.wire.WireEnums;
@@ -10,6 +12,7 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.query.NodeTrace;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.pipeline.PacketPath;
+import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.PacketWay;
 import io.quorumlb.proto.v1.SlotSource;
 import io.quorumlb.proto.v1.TracedPacket;
@@ -66,8 +69,24 @@ public final class TraceCodec {
                 .setTrouble(trace.error());
         trace.predicted().ifPresent(path -> message.setPredicted(toWire(path)));
         trace.traced().ifPresent(path -> message.setFound(toWire(path)));
-        trace.traced().or(trace::predicted).ifPresent(path -> addNames(path, model, message));
+        trace.traced().or(trace::predicted).ifPresent(path -> {
+            addNames(path, model, message);
+            if (message.getForwarding() == Forwarding.FORWARDING_SOURCE_NAT) {
+                path.member()
+                        .ifPresent(id -> model.members()
+                                .find(id)
+                                .ifPresent(member -> addSources(trace.node(), member, model, message)));
+            }
+        });
         return message.build();
+    }
+
+    private static void addSources(
+            NodeId node, Member member, Model model, io.quorumlb.proto.v1.NodeTrace.Builder message) {
+        model.segments().find(member.segmentId()).stream()
+                .flatMap(segment -> segment.sourcesOf(node).stream())
+                .filter(source -> source.family() == member.key().address().family())
+                .forEach(source -> message.addSourceAddresses(source.toString()));
     }
 
     private static void addNames(PacketPath path, Model model, io.quorumlb.proto.v1.NodeTrace.Builder message) {
