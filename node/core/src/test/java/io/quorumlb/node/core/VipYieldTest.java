@@ -92,6 +92,26 @@ class VipYieldTest {
         assertTrue(claims(OF_N3).size() >= 3, () -> claims(OF_N3).toString());
     }
 
+    /** {@code lbctl node remove} forgets the node's MAC address as soon as the new owner answers. */
+    @Test
+    void newOwnerClaimsFromASilentNodeBeforeItReportsThatItAnswers() {
+        sim.node(N3).frozen = true;
+        sim.run(SECOND);
+        sim.forget();
+        // The next periodic claims are then half a second away.
+        sim.until(() -> !claims(OF_N1).isEmpty(), SECOND);
+
+        cluster.move(OF_N3, N1);
+
+        assertEquals(
+                List.of(new VipClaim(
+                        cluster.mac(N3),
+                        cluster.mac(N1),
+                        OF_N3,
+                        cluster.owner(OF_N3).revision())),
+                claims(OF_N3));
+    }
+
     @Test
     @Tag("long")
     void manyClaimsAreLimitedToFiveHundredPerSecond() {

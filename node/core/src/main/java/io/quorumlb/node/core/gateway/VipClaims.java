@@ -30,6 +30,23 @@ public final class VipClaims {
 
     private VipClaims() {}
 
+    /**
+     * Makes the next claims due at once if this node has taken a VIP over from a switch without a controller. The removal
+     * of that node may follow within moments, and its switch gets no claims after that.
+     *
+     * @param sinceRevision the ownership revision that this node had verified before
+     */
+    public static void onOwnershipVerified(StepContext step, long sinceRevision) {
+        boolean tookOver = step.log.cluster().vipOwners().values().stream()
+                .filter(owner ->
+                        owner.revision() > sinceRevision && owner.node().equals(step.settings.self()))
+                .flatMap(owner -> owner.previousOwners().stream())
+                .anyMatch(previous -> PeerPathProbe.silent(step, previous));
+        if (tookOver) {
+            step.gateways = step.gateways.withNextClaims(step.now);
+        }
+    }
+
     public static void tick(StepContext step) {
         if (step.now.reached(step.gateways.nextClaims())) {
             step.datapath.verified().ifPresent(verified -> claim(step, verified));

@@ -3,6 +3,7 @@ package io.quorumlb.node.core.vip;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.gateway.VipClaims;
 import io.quorumlb.node.core.gateway.state.VipOwnerState;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.network.state.Attachment;
@@ -38,6 +39,9 @@ public final class VipVerification {
                 VipOwnerState after = verify(step, verified).orElse(before);
                 step.gateways = step.gateways.withVips(after.withVerifiedInputs(inputs));
                 step.dirty |= !after.report().equals(before.report());
+                if (after.report().verifiedRevision() > before.report().verifiedRevision()) {
+                    VipClaims.onOwnershipVerified(step, before.report().verifiedRevision());
+                }
             }
         });
     }
