@@ -251,8 +251,8 @@ public sealed interface Command {
      *
      * @param assignments the new owners; the command is rejected if one of them may not receive traffic
      * @param lost the nodes that no longer forward, which are removed from the previous owners of all VIPs
-     * @param expiredRevision the VIPs whose previous owners {@linkplain VipOwner#previousOwnersExpire expire} lose them
-     *     if their ownership revision is at most this
+     * @param expiredRevision the VIPs whose previous owners {@linkplain VipOwner#previousOwnersSeeNewFlows see new
+     *     flows} lose them if their ownership revision is at most this
      * @param reason a readable explanation
      * @param atMillis the time of the proposal, in milliseconds since 1970; 0 if unspecified
      */

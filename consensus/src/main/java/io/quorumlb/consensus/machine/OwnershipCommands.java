@@ -37,7 +37,7 @@ final class OwnershipCommands {
             lastRevision = revision;
         }
         owners.replaceAll((vip, owner) ->
-                owner.revision() <= command.expiredRevision() && VipOwner.previousOwnersExpire(state.model(), vip)
+                owner.revision() <= command.expiredRevision() && VipOwner.previousOwnersSeeNewFlows(state.model(), vip)
                         ? new VipOwner(owner.node(), owner.revision(), List.of())
                         : owner);
         Ownership after = new Ownership(owners, lastRevision, before.links())

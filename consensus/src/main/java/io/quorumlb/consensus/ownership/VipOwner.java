@@ -37,10 +37,10 @@ public record VipOwner(NodeId node, long revision, List<NodeId> previousOwners) 
     }
 
     /**
-     * Returns true if a VIP forgets its previous owners a day after its last move. UDP has no SYN, so with source NAT the
-     * first datagram of every new flow visits them. Other VIPs keep theirs, because that costs nothing.
+     * Returns true if a VIP has a UDP listener with source NAT. UDP has no SYN, so the first datagram of every new flow
+     * visits the previous owners. Such a VIP forgets them a day after its last move; other VIPs keep theirs at no cost.
      */
-    public static boolean previousOwnersExpire(Model model, IpAddress vip) {
+    public static boolean previousOwnersSeeNewFlows(Model model, IpAddress vip) {
         return model.listenersOn(vip).stream()
                 .anyMatch(listener -> model.forwardingOf(listener.poolId()) == Forwarding.SOURCE_NAT
                         && listener.traffic().transport().equals(Optional.of(Protocol.UDP)));
@@ -65,7 +65,8 @@ public record VipOwner(NodeId node, long revision, List<NodeId> previousOwners) 
                         .toList());
     }
 
-    VipOwner withoutPreviousOwners(Predicate<NodeId> lost) {
+    /** Returns the ownership without the selected previous owners. */
+    public VipOwner withoutPreviousOwners(Predicate<NodeId> lost) {
         return new VipOwner(
                 node, revision, previousOwners.stream().filter(lost.negate()).toList());
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
@@ -230,6 +231,24 @@ class SharedLinkTest {
 
         log.elect(N1);
         until(() -> redirected().equals(set(VIP, GATEWAY)));
+    }
+
+    /** The API rejects this, but a restore or a changed node.yaml can lead to it. */
+    @Test
+    void natPoolOnASharedLinkIsReportedAndNotAnnounced() {
+        node = driver(2, true);
+        serve();
+        log.operator(listener(ROUTED));
+        until(() -> service(ROUTED).state() == ServiceHealth.State.SERVING);
+
+        log.operator(new Command.DeleteListener("vip-192-0-2-50"));
+        log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.NAT)));
+        run(2);
+
+        assertEquals(ServiceHealth.State.DOWN, service(ROUTED).state());
+        assertEquals(
+                List.of("pool-not-forwarded"),
+                findings().stream().map(FindingCode::code).toList());
     }
 
     @Test

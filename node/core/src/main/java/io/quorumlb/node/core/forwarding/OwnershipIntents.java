@@ -46,11 +46,21 @@ final class OwnershipIntents {
                                         && VipWithdrawal.reason(cluster, vip).isEmpty(),
                                 owner.map(VipOwner::revision).orElse(0L),
                                 owner.flatMap(it -> ownership.mac(it.node(), segment.name())),
-                                owner.flatMap(it -> it.predecessorOf(self))
+                                owner.flatMap(it -> passingOn(cluster, vip, it).predecessorOf(self))
                                         .flatMap(previous -> ownership.mac(previous, segment.name()))));
             }
         });
         return vips;
+    }
+
+    /**
+     * Returns the ownership with the previous owners that get unknown packets. One that is out of service may have lost
+     * its link. That costs a TCP listener only the connections on that node, but a UDP listener all new flows.
+     */
+    private static VipOwner passingOn(ClusterState cluster, IpAddress vip, VipOwner owner) {
+        return !cluster.outOfService().isEmpty() && VipOwner.previousOwnersSeeNewFlows(cluster.model(), vip)
+                ? owner.withoutPreviousOwners(node -> !cluster.inService(node))
+                : owner;
     }
 
     /**

@@ -1,21 +1,17 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.EmptyPolicy;
-import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.forwarding.state.RouteExports;
 import io.quorumlb.node.core.forwarding.state.RouteState;
 import io.quorumlb.node.core.forwarding.state.RouteState.Desired;
 import io.quorumlb.node.core.memo.DecisionInputs;
-import io.quorumlb.node.core.network.AddressRedirects;
 import io.quorumlb.node.core.network.AttachmentCheck;
 import io.quorumlb.node.core.network.SharedLinkCheck;
-import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.report.state.BgpSession;
 import io.quorumlb.node.core.report.state.RouteReport;
@@ -175,6 +171,7 @@ public final class RouteAnnouncement {
                 step.network.view(),
                 step.datapath.snapshot(),
                 step.datapath.dump().failure(),
+                step.datapath.setup(),
                 step.datapath.verified(),
                 step.datapath.quarantine(),
                 step.announcement.desired(),
@@ -208,13 +205,13 @@ public final class RouteAnnouncement {
             SortedSet<IpAddress> vips = verifiedVips(verified);
             vips.addAll(step.datapath.quarantine().vips());
             vips.removeAll(disabled);
-            Optional<String> unreachable = withholdUnreachable(step, vips);
+            Optional<String> obstacle = withholdObstructed(new VipObstacles(step.state(), verified), vips);
             SortedMap<IpAddress, Segment> ownedVips = step.log.cluster().model().ownedVips();
             SortedSet<IpAddress> owned = new TreeSet<>(vips);
             owned.retainAll(ownedVips.keySet());
             vips.removeAll(owned);
             setOwned(step, owned);
-            Optional<String> withheld = withhold(step, verified, vips).or(() -> unreachable);
+            Optional<String> withheld = withholdFamilies(step, verified, vips).or(() -> obstacle);
             if (!vips.isEmpty()) {
                 setDesired(step, Desired.ANNOUNCE, vips, "");
             } else if (withheld.isPresent()) {
@@ -279,11 +276,11 @@ public final class RouteAnnouncement {
         }
     }
 
-    /** Removes the VIPs whose packets cannot reach this node's switch, and returns the first reason. */
-    private static Optional<String> withholdUnreachable(StepContext step, SortedSet<IpAddress> vips) {
+    /** Removes the VIPs that have an obstacle, and returns the first one. */
+    private static Optional<String> withholdObstructed(VipObstacles obstacles, SortedSet<IpAddress> vips) {
         Optional<String> first = Optional.empty();
         for (IpAddress vip : List.copyOf(vips)) {
-            Optional<String> reason = unreachableReason(step, vip);
+            Optional<String> reason = obstacles.of(vip);
             if (reason.isPresent()) {
                 vips.remove(vip);
                 first = first.or(() -> reason);
@@ -292,41 +289,9 @@ public final class RouteAnnouncement {
         return first;
     }
 
-    private static Optional<String> unreachableReason(StepContext step, IpAddress vip) {
-        Model model = step.log.cluster().model();
-        if (!step.settings.bgp() && !model.ownedVips().containsKey(vip)) {
-            return Optional.of(withoutBgp(vip));
-        }
-        Optional<Attachment> attachment = AddressRedirects.attachmentOf(step.settings, model, vip);
-        if (attachment.isEmpty()) {
-            return Optional.of("the segment of VIP %s is missing from this node's configuration".formatted(vip));
-        }
-        return AddressRedirects.reachesSwitch(step.network.view(), attachment.get(), vip)
-                ? Optional.empty()
-                : Optional.of("no tc filter on %s redirects VIP %s"
-                        .formatted(attachment.get().interfaceName(), vip));
-    }
-
-    private static String withoutBgp(IpAddress vip) {
-        return "VIP %s is outside every segment and needs BGP, but node.yaml has no 'announce' section".formatted(vip);
-    }
-
-    /** Returns a message if this node runs without BIRD and a VIP needs a route. */
-    public static Optional<String> unannounceable(NodeState state) {
-        if (state.settings().bgp()) {
-            return Optional.empty();
-        }
-        Model model = state.cluster().model();
-        return model.listeners().values().stream()
-                .map(Listener::vip)
-                .filter(vip -> !model.ownedVips().containsKey(vip)
-                        && !model.disabledVips().contains(vip))
-                .findFirst()
-                .map(RouteAnnouncement::withoutBgp);
-    }
-
     /** Removes the VIPs of each address family that this node cannot forward, and returns the first reason. */
-    private static Optional<String> withhold(StepContext step, SwitchIntent verified, SortedSet<IpAddress> vips) {
+    private static Optional<String> withholdFamilies(
+            StepContext step, SwitchIntent verified, SortedSet<IpAddress> vips) {
         Optional<String> first = Optional.empty();
         for (IpFamily family : IpFamily.values()) {
             Optional<String> reason = vips.stream().anyMatch(vip -> vip.family() == family)
@@ -342,15 +307,10 @@ public final class RouteAnnouncement {
 
     /** Returns one message for each address family that a listener needs and this node cannot forward. */
     public static List<String> problems(NodeState state) {
-        SortedSet<IpAddress> natVips = new TreeSet<>();
-        state.datapath().verified().stream()
-                .flatMap(verified -> verified.listeners().stream())
-                .filter(listener -> listener.forwarding() == Forwarding.NAT)
-                .forEach(listener -> natVips.add(listener.vip()));
         return state.datapath().verified().stream()
                 .flatMap(verified -> verifiedVips(verified).stream()
                         .filter(vip -> !state.cluster().model().disabledVips().contains(vip))
-                        .filter(vip -> needsNextHop(state, natVips, vip))
+                        .filter(vip -> needsNextHop(state, vip))
                         .map(IpAddress::family)
                         .distinct()
                         .flatMap(family -> withdrawReason(state, verified, family).stream()))
@@ -358,10 +318,10 @@ public final class RouteAnnouncement {
     }
 
     /** An owned VIP needs the next hop only for the replies of a {@code nat} pool. */
-    private static boolean needsNextHop(NodeState state, SortedSet<IpAddress> natVips, IpAddress vip) {
+    private static boolean needsNextHop(NodeState state, IpAddress vip) {
         Model model = state.cluster().model();
         return model.ownedVips().containsKey(vip)
-                ? natVips.contains(vip)
+                ? VipObstacles.hasNatListener(model, vip)
                 : state.settings().bgp();
     }
 

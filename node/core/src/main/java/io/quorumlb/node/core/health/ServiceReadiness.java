@@ -12,6 +12,7 @@ import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.node.core.forwarding.DigestAgreement;
+import io.quorumlb.node.core.forwarding.VipObstacles;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.install.HashFingerprint;
 import io.quorumlb.node.core.network.state.NeighbourKey;
@@ -127,9 +128,9 @@ public final class ServiceReadiness {
     /** Returns a reason why this node cannot forward as committed; empty if none is known. */
     private static Optional<String> findFault(StepContext step) {
         NodeState state = step.state();
-        Optional<String> differs = HashFingerprint.mismatch(state);
-        if (differs.isPresent()) {
-            return differs;
+        Optional<String> local = HashFingerprint.mismatch(state).or(() -> VipObstacles.linkFault(state));
+        if (local.isPresent()) {
+            return local;
         }
         if (allRoutersSilent(step)) {
             return Optional.of("no router responds on " + step.settings.uplink().interfaceName());

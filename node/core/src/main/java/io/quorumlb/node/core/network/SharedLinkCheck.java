@@ -93,7 +93,8 @@ public final class SharedLinkCheck {
         return outage;
     }
 
-    private static Optional<String> disconnected(Optional<NetworkView> view, Attachment attachment) {
+    /** Returns the reason why a shared link is not connected to the switch; empty if it is, or is not shared. */
+    public static Optional<String> disconnected(Optional<NetworkView> view, Attachment attachment) {
         return AddressRedirects.link(view, attachment)
                 .filter(link -> !link.problem().isEmpty())
                 .map(link -> describe(attachment, link));

@@ -2,7 +2,9 @@ package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.node.core.forwarding.PoolObstacles;
 import io.quorumlb.node.core.forwarding.RouteAnnouncement;
+import io.quorumlb.node.core.forwarding.VipObstacles;
 import io.quorumlb.node.core.install.state.FlowDumpState;
 import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.network.AttachmentCheck;
@@ -132,7 +134,10 @@ public final class NodeProblems {
         addIfSet(
                 FindingCode.ANNOUNCER, "route announcer: ", state.announcement().problem());
         messages.addAll(RouteAnnouncement.problems(state));
-        RouteAnnouncement.unannounceable(state).ifPresent(message -> add(FindingCode.VIP_NEEDS_BGP, message));
+        VipObstacles.missingBgp(state).ifPresent(message -> add(FindingCode.VIP_NEEDS_BGP, message));
+        PoolObstacles.of(state.settings(), state.cluster().model())
+                .values()
+                .forEach(message -> add(FindingCode.POOL_NOT_FORWARDED, message));
         state.announcement().report().exportProblems().forEach(message -> add(FindingCode.VIP_NOT_EXPORTED, message));
         state.gateways()
                 .vips()

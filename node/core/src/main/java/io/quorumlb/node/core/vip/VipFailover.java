@@ -114,7 +114,7 @@ public final class VipFailover {
     private Optional<Expiry> nextExpiry() {
         boolean needed = cluster.vipOwners().entrySet().stream()
                 .anyMatch(vip -> !vip.getValue().previousOwners().isEmpty()
-                        && VipOwner.previousOwnersExpire(cluster.model(), vip.getKey()));
+                        && VipOwner.previousOwnersSeeNewFlows(cluster.model(), vip.getKey()));
         return needed
                 ? Optional.of(new Expiry(cluster.ownership().lastRevision(), step.now.plus(PREVIOUS_OWNERS_KEPT)))
                 : Optional.empty();

@@ -163,6 +163,13 @@ public enum FindingCode {
             Severity.ERROR,
             "A VIP lies outside every segment's prefix, so it needs BGP, but the node runs without BIRD.",
             "Use a VIP inside a segment's prefix, or install BIRD and add the 'announce' section to node.yaml."),
+    POOL_NOT_FORWARDED(
+            "pool-not-forwarded",
+            Severity.ERROR,
+            "The node cannot forward a pool in its [mode](../concepts/forwarding-modes.md), so it neither announces"
+                    + " nor takes over the pool's VIPs.",
+            "For a source_nat pool, give the node a gateway address in the members' segment with 'lbctl segment set'."
+                    + " For a nat pool on a shared link, run 'lbctl pool set POOL --forwarding source-nat'."),
     IP_FORWARD_ON(
             "ip-forward-on",
             Severity.ERROR,

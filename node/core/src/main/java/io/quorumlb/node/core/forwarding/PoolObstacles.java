@@ -1,0 +1,69 @@
+package io.quorumlb.node.core.forwarding;
+
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.state.NodeSettings;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Finds the pools whose forwarding mode cannot work on this node. The configuration is valid all the same: nodes join
+ * before they get a gateway address, and only node.yaml says which links are shared.
+ */
+public final class PoolObstacles {
+    private PoolObstacles() {}
+
+    /** Returns one message for each such pool that has a listener, by pool ID. */
+    public static SortedMap<Integer, String> of(NodeSettings settings, Model model) {
+        SortedMap<Integer, String> obstacles = new TreeMap<>();
+        for (Segment segment : model.segments().values()) {
+            Attachment link = settings.segments().get(segment.name());
+            if (link == null) {
+                // A missing segment is reported as such, and keeps its pools from being installed.
+                continue;
+            }
+            for (Segment.Network network : segment.networks()) {
+                if (!network.gateways().containsKey(settings.self())) {
+                    add(
+                            obstacles,
+                            poolsIn(model, segment, network, Forwarding.SOURCE_NAT),
+                            "source NAT needs a gateway address of this node in segment %s (%s)"
+                                    .formatted(segment.name(), network.prefix()));
+                }
+                if (link.shared()) {
+                    add(
+                            obstacles,
+                            poolsIn(model, segment, network, Forwarding.NAT),
+                            "with forwarding nat, its replies do not reach the switch on the shared link to segment "
+                                    + segment.name());
+                }
+            }
+        }
+        return obstacles;
+    }
+
+    private static void add(SortedMap<Integer, String> obstacles, List<Pool> pools, String reason) {
+        pools.forEach(
+                pool -> obstacles.putIfAbsent(pool.id(), "cannot forward pool %s: %s".formatted(pool.name(), reason)));
+    }
+
+    /** Returns the pools of a mode that have a listener, and a member in one network of a segment. */
+    private static List<Pool> poolsIn(Model model, Segment segment, Segment.Network network, Forwarding mode) {
+        return model.pools().values().stream()
+                .filter(pool -> pool.forwarding() == mode
+                        && !model.listenersReaching(pool.id()).isEmpty()
+                        && model.membersOf(pool.id()).stream().anyMatch(member -> isIn(member, segment, network)))
+                .toList();
+    }
+
+    private static boolean isIn(Member member, Segment segment, Segment.Network network) {
+        return !member.retired()
+                && member.segmentId() == segment.id()
+                && member.key().address().family() == network.prefix().family();
+    }
+}

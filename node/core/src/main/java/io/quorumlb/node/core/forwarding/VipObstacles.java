@@ -1,0 +1,129 @@
+package io.quorumlb.node.core.forwarding;
+
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.install.state.SwitchSetup;
+import io.quorumlb.node.core.network.AddressRedirects;
+import io.quorumlb.node.core.network.SharedLinkCheck;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.ovs.pipeline.SwitchIntent;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/**
+ * Finds the reasons why this node cannot carry a VIP's traffic although its flows are verified. The node then exports
+ * no route for the VIP, and does not qualify as its owner.
+ */
+public final class VipObstacles {
+    private final NodeState state;
+    private final Model model;
+    private final SwitchIntent verified;
+    private final SortedMap<Integer, String> byPool;
+
+    VipObstacles(NodeState state, SwitchIntent verified) {
+        this.state = state;
+        this.model = state.cluster().model();
+        this.verified = verified;
+        this.byPool = PoolObstacles.of(state.settings(), model);
+    }
+
+    /** Returns the first obstacle for a VIP; empty if there is none. */
+    Optional<String> of(IpAddress vip) {
+        return checkArrival(vip).or(() -> checkPools(vip)).or(() -> checkNatReplies(vip));
+    }
+
+    private Optional<String> checkArrival(IpAddress vip) {
+        boolean owned = model.ownedVips().containsKey(vip);
+        if (!owned && !state.settings().bgp()) {
+            return Optional.of(describeMissingBgp(vip));
+        }
+        Optional<Attachment> attachment = AddressRedirects.attachmentOf(state.settings(), model, vip);
+        if (attachment.isEmpty()) {
+            return Optional.of("the segment of VIP %s is missing from this node's configuration".formatted(vip));
+        }
+        if (!AddressRedirects.reachesSwitch(state.network().view(), attachment.get(), vip)) {
+            return Optional.of("no tc filter on %s redirects VIP %s"
+                    .formatted(attachment.get().interfaceName(), vip));
+        }
+        // A route needs no such check, because its BGP session ends with the link.
+        return owned ? checkCarrier(state, attachment.get()) : Optional.empty();
+    }
+
+    private static Optional<String> checkCarrier(NodeState state, Attachment attachment) {
+        SwitchSetup setup = state.datapath().setup();
+        return setup.database()
+                .filter(_ -> setup.failure().isEmpty())
+                .map(database -> database.ports().get(attachment.port()))
+                .filter(port -> port.linkState().equals("down"))
+                .map(_ -> "the link of port %s is down".formatted(attachment.port()));
+    }
+
+    private Optional<String> checkPools(IpAddress vip) {
+        return model.listenersOn(vip).stream()
+                .flatMap(listener -> Stream.ofNullable(byPool.get(servingPool(listener))))
+                .findFirst();
+    }
+
+    private int servingPool(Listener listener) {
+        return model.fallbackOf(listener)
+                .filter(_ -> state.cluster().empty(listener.poolId()))
+                .map(Pool::id)
+                .orElse(listener.poolId());
+    }
+
+    /** The other modes can reply without the next hop. {@link RouteAnnouncement} checks it for all routes. */
+    private Optional<String> checkNatReplies(IpAddress vip) {
+        return model.ownedVips().containsKey(vip)
+                        && verified.nextHop(vip.family()).isEmpty()
+                        && hasNatListener(model, vip)
+                ? Optional.of("the replies for VIP %s need a resolved %s next hop".formatted(vip, vip.family()))
+                : Optional.empty();
+    }
+
+    static boolean hasNatListener(Model model, IpAddress vip) {
+        return model.listenersOn(vip).stream()
+                .anyMatch(listener -> model.forwardingOf(listener.poolId()) == Forwarding.NAT);
+    }
+
+    /**
+     * Returns the reason why the switch receives nothing from a segment with owned VIPs. Health checks do not show
+     * that if the segment has no members or its link is shared.
+     */
+    public static Optional<String> linkFault(NodeState state) {
+        Model model = state.cluster().model();
+        return model.ownedVips().values().stream()
+                .map(Segment::name)
+                .distinct()
+                .flatMap(name -> Stream.ofNullable(state.settings().segments().get(name)))
+                .flatMap(link ->
+                        checkCarrier(state, link)
+                                .or(() -> SharedLinkCheck.disconnected(
+                                        state.network().view(), link))
+                                .stream())
+                .findFirst();
+    }
+
+    /** Returns a message if this node runs without BIRD and a VIP needs a route. */
+    public static Optional<String> missingBgp(NodeState state) {
+        if (state.settings().bgp()) {
+            return Optional.empty();
+        }
+        Model model = state.cluster().model();
+        return model.listeners().values().stream()
+                .map(Listener::vip)
+                .filter(vip -> !model.ownedVips().containsKey(vip)
+                        && !model.disabledVips().contains(vip))
+                .findFirst()
+                .map(VipObstacles::describeMissingBgp);
+    }
+
+    private static String describeMissingBgp(IpAddress vip) {
+        return "VIP %s is outside every segment and needs BGP, but node.yaml has no 'announce' section".formatted(vip);
+    }
+}
