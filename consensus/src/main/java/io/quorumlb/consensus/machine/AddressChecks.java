@@ -23,7 +23,7 @@ import java.util.TreeMap;
  * Validates the addresses for which the nodes answer: VIPs, gateways and source addresses. Each has one purpose and
  * belongs to no host. A VIP also keeps its kind of announcement, BGP or ARP/ND, for as long as it exists.
  */
-final class AddressChecks {
+public final class AddressChecks {
     /** The first feature level at which a VIP may lie inside a segment, and node addresses are checked. */
     private static final int SINCE = 2;
 
@@ -173,18 +173,13 @@ final class AddressChecks {
                                 .formatted(node.address(), node.id())));
     }
 
-    /** Returns the reason why a node cannot have an address, if the configuration uses it for something else. */
+    /** Returns the reason why a node cannot get an address, if the configuration uses it for something else. */
     static Optional<String> checkNodeAddress(ClusterState state, IpAddress address) {
-        if (state.featureLevel() < SINCE) {
+        if (isExempt(state, address)) {
             return Optional.empty();
         }
         Model model = state.model();
-        if (model.hasVip(address)) {
-            return Optional.of(
-                    "%s is the VIP of %s: give the host's own address".formatted(address, describeVip(model, address)));
-        }
-        return model.segmentOf(address)
-                .flatMap(segment -> segment.nodeWith(address).map(node -> describeSource(segment, node)))
+        return describeAnswered(state, address)
                 .map(user -> "%s is %s: give the host's own address".formatted(address, user))
                 .or(() -> model.members().values().stream()
                         .filter(member -> !member.retired()
@@ -194,6 +189,26 @@ final class AddressChecks {
                         .map(member ->
                                 "%s is also %s, and a node cannot be a member of a direct pool: delete the member first, or use forwarding source_nat"
                                         .formatted(address, describe(model, member))));
+    }
+
+    /**
+     * Returns the VIP, gateway or source address that a new node address collides with, as a noun phrase. The switches
+     * would answer for it and cut the host off.
+     */
+    public static Optional<String> describeAnswered(ClusterState state, IpAddress address) {
+        if (isExempt(state, address)) {
+            return Optional.empty();
+        }
+        Model model = state.model();
+        return model.hasVip(address)
+                ? Optional.of("the VIP of " + describeVip(model, address))
+                : model.segmentOf(address)
+                        .flatMap(segment -> segment.nodeWith(address).map(node -> describeSource(segment, node)));
+    }
+
+    /** Released versions do not check node addresses, so one that a node already has stays valid. */
+    private static boolean isExempt(ClusterState state, IpAddress address) {
+        return state.featureLevel() < SINCE || nodeAt(state, address).isPresent();
     }
 
     /** Returns the node that has the address in the committed membership. */

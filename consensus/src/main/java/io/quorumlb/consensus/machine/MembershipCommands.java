@@ -65,9 +65,7 @@ final class MembershipCommands {
                     "%s is the address of node %s: each node needs its own address"
                             .formatted(node.address(), sameAddress.get().id()));
         }
-        Optional<String> taken = present.map(ClusterNode::address).equals(Optional.of(node.address()))
-                ? Optional.empty()
-                : AddressChecks.checkNodeAddress(state, node.address());
+        Optional<String> taken = AddressChecks.checkNodeAddress(state, node.address());
         if (taken.isPresent()) {
             return ApplyResults.rejected(state, Cause.INVALID, "node.address", taken.get());
         }

@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** A state machine with one node and the dual-stack segment {@code lan}, and the commands that tests apply to it. */
-final class FlatNetwork {
+public final class FlatNetwork {
     static final NodeId N1 = new NodeId("n1");
     static final Segment.Network V4 = network("192.0.2.0/24", "192.0.2.251")
             .withRouter(Optional.of(ip("192.0.2.1")))
@@ -44,6 +44,13 @@ final class FlatNetwork {
                 new Command.SetFeatureLevel(2),
                 new Command.BootstrapCluster(List.of(node("n1", "192.0.2.11"))),
                 new Command.CreateSegment(segment("lan", V4, V6)));
+    }
+
+    /** Returns the state with a source NAT pool and a listener on port 80, both of the given name. */
+    public static ClusterState withService(String name, String vip) {
+        var network = new FlatNetwork();
+        network.commit(createPool(name, Forwarding.SOURCE_NAT), listener(name, name, vip, 80));
+        return network.state;
     }
 
     static IpAddress ip(String text) {

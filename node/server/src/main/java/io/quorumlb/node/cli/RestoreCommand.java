@@ -3,6 +3,7 @@ package io.quorumlb.node.cli;
 import io.quorumlb.backup.BackupFile;
 import io.quorumlb.backup.BackupHeader;
 import io.quorumlb.backup.Passphrase;
+import io.quorumlb.consensus.machine.AddressChecks;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.raft.ClusterBootstrap;
@@ -69,6 +70,7 @@ final class RestoreCommand implements NodeCommand {
             throw new IOException("%s %s".formatted(backupFile, e.getMessage()), e);
         }
         requireIdentity(backup.header(), configuration, identity);
+        requireOwnAddresses(configuration, state);
         if (StoppedLog.exists(configuration.log())) {
             throw new IOException(
                     "node %s already has a Raft log in %s. To replace that cluster: stop the node, run 'lbnode reset' to move the log aside, then restore again"
@@ -111,6 +113,18 @@ final class RestoreCommand implements NodeCommand {
             throw new IOException(
                     "the backup is from cluster '%s', but this node belongs to '%s'. To create a new cluster with the same VIPs, add %s %s"
                             .formatted(header.cluster(), clusterId, IDENTITY, clusterId));
+        }
+    }
+
+    /** Checks all nodes, so that the first restore fails instead of the last. */
+    private static void requireOwnAddresses(NodeConfiguration configuration, ClusterState state) throws IOException {
+        for (var node : configuration.nodes().entrySet()) {
+            Optional<String> user = AddressChecks.describeAnswered(state, node.getValue());
+            if (user.isPresent()) {
+                throw new IOException(
+                        "the address %s of node %s is %s in the backup, so the cluster would take that host's traffic: give the host another address, also in cluster.nodes on every node"
+                                .formatted(node.getValue(), node.getKey(), user.get()));
+            }
         }
     }
 

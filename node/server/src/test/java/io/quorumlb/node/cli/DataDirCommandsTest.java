@@ -10,6 +10,7 @@ import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.FlatNetwork;
 import io.quorumlb.consensus.machine.RandomCommands;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.IpPrefix;
@@ -39,6 +40,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests restore, recover and reset on real Raft logs, with nodes on loopback addresses. */
 @Tag("slow")
@@ -168,6 +171,29 @@ class DataDirCommandsTest {
 
         assertSays(run(0, "reset", file("n2").toString(), "--node", "N2"), "will start empty", "data2/raft.before-");
         assertSays(run(0, "reset", file("n2").toString()), "has no Raft log");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "192.0.2.50, the VIP of listener 'web'",
+        "192.0.2.241, a gateway or source address of node n1 in segment 'lan'"
+    })
+    void restoreRejectsANodeAddressThatTheSwitchesAnswerFor(String address, String user) throws Exception {
+        ClusterState state = FlatNetwork.withService("web", "192.0.2.50");
+        var header = new BackupHeader("quorumlb-site", "n1", Instant.EPOCH, 9, state.revision(), 2, List.of());
+        Path file = Files.write(
+                directory.resolve("site.backup"),
+                BackupFile.of(header, SnapshotCodec.toWire(state).toByteArray()).write(Optional.empty()));
+        Path colliding = Files.writeString(
+                directory.resolve("colliding.yaml"),
+                Files.readString(file("n1")).replace("127.0.0.13", address));
+
+        assertSays(
+                run(1, "restore", file.toString(), colliding.toString()),
+                "the address %s of node n3 is %s in the backup".formatted(address, user));
+
+        assertFalse(Files.exists(directory.resolve("data1")));
+        assertSays(run(0, "restore", file.toString(), file("n1").toString()), "Node n1 will start");
     }
 
     @Test
