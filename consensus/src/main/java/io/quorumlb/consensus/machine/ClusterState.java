@@ -6,6 +6,7 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.model.SlotHashing;
 import io.quorumlb.consensus.ownership.NodeLink;
@@ -222,13 +223,21 @@ public record ClusterState(
         return withHashing(new SlotHashing(function, hashing.chosen() || featureLevel > 0));
     }
 
+    /** Returns the ID of the pool that gets a listener's traffic: its fallback pool while its own is empty. */
+    public int servingPool(Listener listener) {
+        return model.fallbackOf(listener)
+                .filter(_ -> empty(listener.poolId()))
+                .map(Pool::id)
+                .orElse(listener.poolId());
+    }
+
     /** Returns the owners of the VIPs inside segments. A VIP is absent until the leader has assigned it. */
     public SortedMap<IpAddress, VipOwner> vipOwners() {
         return ownership.vips();
     }
 
     /** Returns the nodes' committed links, by node and segment name. */
-    public SortedMap<NodeId, SortedMap<String, NodeLink>> nodeMacs() {
+    public SortedMap<NodeId, SortedMap<String, NodeLink>> nodeLinks() {
         return ownership.links();
     }
 

@@ -99,7 +99,7 @@ public final class RandomCommands {
 
     private Command ownership(ClusterState state) {
         var node = new NodeId("n" + owning.nextInt(1, 4));
-        if (state.nodeMacs().size() < 2 && owning.nextBoolean()) {
+        if (state.nodeLinks().size() < 2 && owning.nextBoolean()) {
             SortedMap<String, NodeLink> links = new TreeMap<>();
             state.model()
                     .segments()

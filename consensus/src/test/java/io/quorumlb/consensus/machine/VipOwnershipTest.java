@@ -190,13 +190,13 @@ class VipOwnershipTest {
     void removedNodeIsForgottenAndCannotReturnThroughALateEntry() {
         commit(move(VIP, N1));
         commit(move(VIP, N2));
-        var late = new Command.SetNodeLinks(state.nodeMacs());
+        var late = new Command.SetNodeLinks(state.nodeLinks());
 
         commit(new Command.RemoveNode(N1));
         commit(late);
 
         assertEquals(List.of(), owner(VIP).previousOwners());
-        assertFalse(state.nodeMacs().containsKey(N1));
+        assertFalse(state.nodeLinks().containsKey(N1));
         assertEquals(
                 "node n1 cannot own VIP 10.20.0.50 because it is not in the cluster: choose another node",
                 rejection(move(VIP, N1)));

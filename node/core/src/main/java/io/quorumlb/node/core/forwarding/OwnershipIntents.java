@@ -23,7 +23,7 @@ final class OwnershipIntents {
     /** Returns the port with its addresses, its VIPs and its peers. */
     static SegmentPort segmentPort(Port port, ClusterState cluster, Segment segment, NodeId self) {
         SortedSet<MacAddress> peers = new TreeSet<>();
-        cluster.nodeMacs().keySet().stream()
+        cluster.nodeLinks().keySet().stream()
                 .filter(node -> !node.equals(self))
                 .forEach(node -> cluster.ownership().mac(node, segment.name()).ifPresent(peers::add));
         return new SegmentPort(port, cluster.gatewaysOf(segment, self))

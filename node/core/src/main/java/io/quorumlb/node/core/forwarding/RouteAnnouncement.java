@@ -321,7 +321,7 @@ public final class RouteAnnouncement {
     private static boolean needsNextHop(NodeState state, IpAddress vip) {
         Model model = state.cluster().model();
         return model.ownedVips().containsKey(vip)
-                ? VipObstacles.hasNatListener(model, vip)
+                ? VipObstacles.hasNatReplies(state.cluster(), vip)
                 : state.settings().bgp();
     }
 

@@ -1,8 +1,8 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
@@ -66,29 +66,26 @@ public final class VipObstacles {
 
     private Optional<String> checkPools(IpAddress vip) {
         return model.listenersOn(vip).stream()
-                .flatMap(listener -> Stream.ofNullable(byPool.get(servingPool(listener))))
+                .flatMap(
+                        listener -> Stream.ofNullable(byPool.get(state.cluster().servingPool(listener))))
                 .findFirst();
-    }
-
-    private int servingPool(Listener listener) {
-        return model.fallbackOf(listener)
-                .filter(_ -> state.cluster().empty(listener.poolId()))
-                .map(Pool::id)
-                .orElse(listener.poolId());
     }
 
     /** The other modes can reply without the next hop. {@link RouteAnnouncement} checks it for all routes. */
     private Optional<String> checkNatReplies(IpAddress vip) {
         return model.ownedVips().containsKey(vip)
                         && verified.nextHop(vip.family()).isEmpty()
-                        && hasNatListener(model, vip)
+                        && hasNatReplies(state.cluster(), vip)
                 ? Optional.of("the replies for VIP %s need a resolved %s next hop".formatted(vip, vip.family()))
                 : Optional.empty();
     }
 
-    static boolean hasNatListener(Model model, IpAddress vip) {
-        return model.listenersOn(vip).stream()
-                .anyMatch(listener -> model.forwardingOf(listener.poolId()) == Forwarding.NAT);
+    /** Returns true if a VIP has a {@code nat} listener with members that reply. */
+    static boolean hasNatReplies(ClusterState cluster, IpAddress vip) {
+        return cluster.model().listenersOn(vip).stream()
+                .map(cluster::servingPool)
+                .anyMatch(pool -> cluster.model().forwardingOf(pool) == Forwarding.NAT
+                        && cluster.model().membersOf(pool).stream().anyMatch(member -> !member.retired()));
     }
 
     /**

@@ -139,7 +139,7 @@ public final class PeerPathProbe {
         List<NodeEffect.ProbePeerPath> probes = new ArrayList<>();
         step.log
                 .cluster()
-                .nodeMacs()
+                .nodeLinks()
                 .getOrDefault(node, new TreeMap<>())
                 .forEach((name, link) -> model.segment(name)
                         .filter(segment -> link.shared() || model.ownedVips().containsValue(segment))

@@ -68,7 +68,7 @@ public final class VipClaims {
 
     private static List<AddressFrame> claims(StepContext step, String name, SegmentPort segment) {
         List<AddressFrame> claims = new ArrayList<>();
-        step.log.cluster().nodeMacs().forEach((node, links) -> {
+        step.log.cluster().nodeLinks().forEach((node, links) -> {
             NodeLink link = links.get(name);
             if (link == null
                     || node.equals(step.settings.self())

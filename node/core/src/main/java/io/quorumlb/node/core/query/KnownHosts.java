@@ -72,7 +72,7 @@ final class KnownHosts {
                 .flatMap(KnownHosts::report)
                 .flatMap(report -> report.links().values().stream());
         Stream<NodeLink> committed =
-                state.cluster().nodeMacs().values().stream().flatMap(links -> links.values().stream());
+                state.cluster().nodeLinks().values().stream().flatMap(links -> links.values().stream());
         return Stream.concat(
                 interfaces(state).map(InterfaceAddress::mac),
                 Stream.concat(reported, committed).map(NodeLink::mac));

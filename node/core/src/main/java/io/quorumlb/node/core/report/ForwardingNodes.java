@@ -3,7 +3,6 @@ package io.quorumlb.node.core.report;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.state.RouteState;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
@@ -79,7 +78,7 @@ public final class ForwardingNodes {
     public SortedSet<NodeId> nodes(Listener listener) {
         SortedSet<NodeId> nodes = new TreeSet<>();
         if (required.contains(listener.vip())) {
-            int pool = servingPool(listener);
+            int pool = cluster.servingPool(listener);
             reporters.forEach((node, reporter) -> {
                 if (reporter.report.announces(listener.vip()) && forwards(reporter, listener, pool)) {
                     nodes.add(node);
@@ -97,17 +96,9 @@ public final class ForwardingNodes {
                         || defects.stream().anyMatch(defect -> defect.concerns(Defect.Scope.POOL, pool)));
     }
 
-    private int servingPool(Listener listener) {
-        return cluster.model()
-                .fallbackOf(listener)
-                .filter(_ -> cluster.empty(listener.poolId()))
-                .map(Pool::id)
-                .orElse(listener.poolId());
-    }
-
     /** Returns the forwarding nodes whose table is outdated and not merely being updated. */
     List<NodeId> outdated(Listener listener) {
-        int pool = servingPool(listener);
+        int pool = cluster.servingPool(listener);
         return nodes(listener).stream()
                 .filter(node -> Optional.ofNullable(reporters.get(node))
                         .filter(reporter -> reporter.report.routes().lastResort()
@@ -132,7 +123,7 @@ public final class ForwardingNodes {
         return reporters.values().stream()
                 .flatMap(reporter -> reporter.report.defects().stream())
                 .filter(defect -> defect.concerns(Defect.Scope.LISTENER, listener.id())
-                        || defect.concerns(Defect.Scope.POOL, servingPool(listener)))
+                        || defect.concerns(Defect.Scope.POOL, cluster.servingPool(listener)))
                 .findFirst()
                 .map(defect -> Defects.describe(cluster.model(), defect));
     }

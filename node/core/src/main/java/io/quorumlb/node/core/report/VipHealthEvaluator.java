@@ -2,7 +2,6 @@ package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
-import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.VipWithdrawal;
@@ -117,9 +116,6 @@ public final class VipHealthEvaluator {
     }
 
     private String whyUnassigned(IpAddress vip) {
-        if (state.cluster().featureLevel() < Ownership.SINCE) {
-            return "it has no owner until all nodes are upgraded to feature level " + Ownership.SINCE;
-        }
         String segment =
                 state.cluster().model().segmentOf(vip).map(Segment::name).orElse("");
         return state.log().isLeaderless()

@@ -20,7 +20,7 @@ final class LinkRegistration {
     static Optional<Command> change(ClusterState cluster, SortedMap<NodeId, VipCandidate> nodes) {
         SortedMap<NodeId, SortedMap<String, NodeLink>> changed = new TreeMap<>();
         // A restored cluster may have other nodes.
-        cluster.nodeMacs().keySet().stream()
+        cluster.nodeLinks().keySet().stream()
                 .filter(node -> !nodes.containsKey(node))
                 .forEach(node -> changed.put(node, new TreeMap<>()));
         nodes.forEach((node, candidate) -> candidate
@@ -41,7 +41,7 @@ final class LinkRegistration {
     }
 
     private static boolean areNeeded(ClusterState cluster, SortedMap<NodeId, SortedMap<String, NodeLink>> reported) {
-        return !cluster.nodeMacs().isEmpty()
+        return !cluster.nodeLinks().isEmpty()
                 || !cluster.model().ownedVips().isEmpty()
                 || reported.values().stream()
                         .flatMap(links -> links.values().stream())

@@ -54,7 +54,7 @@ public final class VipConflicts {
     }
 
     private static boolean isNode(StepContext step, MacAddress mac) {
-        return step.log.cluster().nodeMacs().values().stream()
+        return step.log.cluster().nodeLinks().values().stream()
                         .flatMap(links -> links.values().stream())
                         .anyMatch(link -> link.mac().equals(mac))
                 || step.network.view().stream()

@@ -33,6 +33,7 @@ import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
 import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.NodeGateway;
 import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
+import io.quorumlb.proto.v1.SetNodeMaintenanceResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +64,12 @@ public final class MaintenanceHandler {
         NodeState state = watch.current();
         NodeId node = NodeNames.find("node", request.getNode(), state.settings().nodes());
         MemberCommands.requireReason(request.getReason());
-        return WritePlan.of(command(state, node, request, origin));
+        Command command = command(state, node, request, origin);
+        List<String> warnings =
+                request.getMaintenance() ? VipMoveWarnings.ofMaintenance(state.cluster(), node) : List.of();
+        return WritePlan.of(
+                command,
+                SetNodeMaintenanceResponse.newBuilder().addAllWarnings(warnings).build());
     }
 
     private Command command(NodeState state, NodeId node, SetNodeMaintenanceRequest request, Origin origin) {

@@ -62,10 +62,8 @@ public final class VipListing {
 
     /** Returns all owned VIPs. */
     static List<Vip> all(NodeState state, MonotonicTime now) {
-        var health = new VipHealthEvaluator(state, now);
-        return state.cluster().model().ownedVips().keySet().stream()
-                .map(vip -> toWire(state.cluster(), health.of(vip)))
-                .toList();
+        return new VipHealthEvaluator(state, now)
+                .all().stream().map(health -> toWire(state.cluster(), health)).toList();
     }
 
     /** Returns the VIPs that a node owns or has owned. */

@@ -4,11 +4,8 @@ import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
-import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.ownership.VipAssignment;
-import io.quorumlb.consensus.ownership.VipOwner;
-import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.NodeNames;
@@ -22,8 +19,6 @@ import io.quorumlb.proto.v1.MoveVipResponse;
 import io.quorumlb.proto.v1.RebalanceVipsResponse;
 import io.quorumlb.proto.v1.VipMove;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,7 +64,8 @@ public final class VipMoveHandler {
                                 .addAllWarnings(
                                         Vips.owner(state.cluster(), vip).equals(Optional.of(to))
                                                 ? List.of()
-                                                : warnings(state.cluster(), new TreeMap<>(Map.of(vip, to))))
+                                                : VipMoveWarnings.ofMoves(
+                                                        state.cluster(), new TreeMap<>(Map.of(vip, to))))
                                 .build())
                 .withObjects("vip " + vip);
     }
@@ -109,7 +105,7 @@ public final class VipMoveHandler {
         SortedMap<IpAddress, NodeId> moves = plan.moves();
         var response = RebalanceVipsResponse.newBuilder()
                 .addAllWarnings(skippedNodes(state, false))
-                .addAllWarnings(warnings(state.cluster(), moves));
+                .addAllWarnings(VipMoveWarnings.ofMoves(state.cluster(), moves));
         moves.forEach((vip, to) -> response.addMoves(toWire(state.cluster(), vip, to)));
         return WritePlan.of(Vips.command(moves, "rebalanced by an operator"), response.build())
                 .withObjects(moves.isEmpty() ? "" : "vip " + Vips.names(moves.keySet()));
@@ -127,38 +123,6 @@ public final class VipMoveHandler {
                         .limit(1)
                         .flatMap(vip -> plan.obstacle(node, vip).stream())
                         .map(reason -> "node %s receives no VIPs because it %s".formatted(node, reason)))
-                .toList();
-    }
-
-    /** Returns the reasons why the moves may break connections. */
-    private static List<String> warnings(ClusterState cluster, SortedMap<IpAddress, NodeId> moves) {
-        List<String> warnings = new ArrayList<>(handoverWarnings(cluster, moves.keySet()));
-        moves.forEach((vip, to) -> cluster.ownership()
-                .owner(vip)
-                .map(VipOwner::previousOwners)
-                .filter(previous -> previous.size() == VipOwner.PREVIOUS_OWNERS_MAX
-                        && !previous.contains(to)
-                        && Vips.usesSourceNat(cluster, vip))
-                .ifPresent(previous -> warnings.add(
-                        "VIP %s keeps at most %d previous owners: its remaining source NAT connections on node %s break"
-                                .formatted(vip, VipOwner.PREVIOUS_OWNERS_MAX, previous.getLast()))));
-        return warnings;
-    }
-
-    /** During a handover each switch knows only the connections that it has carried itself. */
-    private static List<String> handoverWarnings(ClusterState cluster, Collection<IpAddress> vips) {
-        return vips.stream()
-                .flatMap(vip -> cluster.model().listenersOn(vip).stream())
-                .map(Listener::poolId)
-                .distinct()
-                .filter(pool -> cluster.generation(pool)
-                        .filter(current -> current.handoverFrom() > 0)
-                        .isPresent())
-                .flatMap(pool -> cluster.model().pools().find(pool).stream())
-                .filter(pool -> pool.forwarding() != Forwarding.SOURCE_NAT)
-                .map(pool ->
-                        "pool %s is handing connections over after a change: those in its moved slots can break when the VIP moves"
-                                .formatted(pool.name()))
                 .toList();
     }
 
