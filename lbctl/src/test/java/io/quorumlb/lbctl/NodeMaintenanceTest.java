@@ -86,6 +86,17 @@ class NodeMaintenanceTest {
     }
 
     @Test
+    void nodeWithoutRoutesReportsNoWithdrawal() throws TextFormat.ParseException {
+        progress(GIVEN_AWAY + "packets: 7 packets_age_millis: 9000", GIVEN_AWAY + "packets: 7");
+        CommandResult ran = run("node maintenance on n2").endsWith(ExitCode.SUCCESS);
+        assertEquals("""
+            lbctl: gateways moved to n1
+            lbctl: n3 is the leader
+            lbctl: no traffic for 5 s
+            """, ran.err());
+    }
+
+    @Test
     void timeoutListsThePendingSteps() throws TextFormat.ParseException {
         progress(IN + "announced: true leader: 'n2' packets: 7");
         CommandResult ran = run("node maintenance on n2 --timeout 600ms").endsWith(ExitCode.FAILURE);

@@ -22,6 +22,9 @@ final class MaintenanceEntry extends MaintenanceProgress {
     private final IdleTimer idle = new IdleTimer();
     private long rateReportedNanos = System.nanoTime();
 
+    /** Stays false for a node without BGP, which has no routes to withdraw. */
+    private boolean sawRoutes;
+
     MaintenanceEntry(Consumer<String> reporter) {
         super(reporter);
     }
@@ -38,7 +41,9 @@ final class MaintenanceEntry extends MaintenanceProgress {
             return false;
         }
         List<String> pending = pendingSteps(response);
-        if (!response.getAnnounced()) {
+        if (response.getAnnounced()) {
+            sawRoutes = true;
+        } else if (sawRoutes) {
             reportOnce("routes withdrawn");
         }
         if (gatewaysNotMoved(response).isEmpty() && !preferredGateways(response).isEmpty()) {
