@@ -3,6 +3,7 @@ package io.quorumlb.node.access;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
+import io.quorumlb.proto.v1.MoveVipRequest;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,10 @@ final class RequestSubject {
 
     /** Returns the object's name, for example web/be1, or a revision; empty if the request names nothing. */
     static String of(Message request) {
+        if (request instanceof MoveVipRequest move) {
+            // The request's node is the destination, not the object.
+            return move.getAddress().isEmpty() ? "" : "vip " + move.getAddress();
+        }
         List<String> names = names(request);
         if (names.isEmpty()) {
             for (FieldDescriptor field : request.getDescriptorForType().getFields()) {

@@ -13,6 +13,7 @@ import io.quorumlb.proto.v1.DrainMemberRequest;
 import io.quorumlb.proto.v1.ListPoolsRequest;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.MoveVipRequest;
 import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.proto.v1.SetListenerWhenEmptyRequest;
 import io.quorumlb.proto.v1.Site;
@@ -46,6 +47,8 @@ class RequestSubjectTest {
                         "p2"),
                 Arguments.of(SetListenerWhenEmptyRequest.newBuilder().setListener("http"), "http"),
                 Arguments.of(DeletePoolRequest.newBuilder().setName("web"), "web"),
+                Arguments.of(
+                        MoveVipRequest.newBuilder().setAddress("10.20.0.50").setNode("n2"), "vip 10.20.0.50"),
                 Arguments.of(ListPoolsRequest.newBuilder(), ""),
                 Arguments.of(ApplyRequest.newBuilder().setSite(Site.getDefaultInstance()), ""));
     }
