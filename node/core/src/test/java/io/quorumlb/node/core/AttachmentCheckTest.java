@@ -88,7 +88,7 @@ class AttachmentCheckTest {
                 trouble(BOTH, IpFamily.IPV6, uplink, "10.20.0.11 fe80::1"));
         assertEquals("", trouble(BOTH, IpFamily.IPV4, uplink, "10.20.0.11 fe80::1"));
         assertEquals(
-                "uplink interface uplink has no IPV6 address",
+                "uplink interface uplink has no IPv6 address",
                 trouble(BOTH, IpFamily.IPV6, "10.10.0.11 fe80::1", "10.20.0.11 fd00:20::11"));
     }
 
@@ -96,7 +96,7 @@ class AttachmentCheckTest {
     void aNextHopThatIsMissingIsNamed() {
         SortedMap<IpFamily, IpAddress> four = new TreeMap<>(BOTH.headMap(IpFamily.IPV6));
         assertEquals(
-                "no IPV6 next hop is configured on the uplink",
+                "no IPv6 next hop is configured on the uplink",
                 trouble(four, IpFamily.IPV6, "10.10.0.11", "10.20.0.11"));
         assertEquals("", trouble(four, IpFamily.IPV4, "10.10.0.11", "10.20.0.11"));
     }
@@ -128,7 +128,7 @@ class AttachmentCheckTest {
         assertEquals(Map.of(IpFamily.IPV4, configured, IpFamily.IPV6, router6), AttachmentCheck.nextHops(flat, routed));
         assertEquals(Optional.empty(), AttachmentCheck.familyProblem(flat, routed, Optional.empty(), IpFamily.IPV6));
         assertEquals(
-                Optional.of("no IPV6 next hop is configured on the uplink"),
+                Optional.of("no IPv6 next hop is configured on the uplink"),
                 AttachmentCheck.familyProblem(flat, MODEL, Optional.empty(), IpFamily.IPV6));
         SortedMap<IpFamily, IpAddress> ipv4Only = new TreeMap<>(BOTH.headMap(IpFamily.IPV6));
         assertEquals(ipv4Only, AttachmentCheck.nextHops(settings(ipv4Only), routed), "another segment's router");

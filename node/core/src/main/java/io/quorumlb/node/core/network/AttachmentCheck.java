@@ -58,14 +58,14 @@ public final class AttachmentCheck {
     public static Optional<String> familyProblem(
             NodeSettings settings, Model model, Optional<NetworkView> view, IpFamily family) {
         if (!nextHops(settings, model).containsKey(family)) {
-            return Optional.of("no %s next hop is configured on the uplink".formatted(family));
+            return Optional.of("no %s next hop is configured on the uplink".formatted(family.label()));
         }
         SortedMap<String, InterfaceAddress> interfaces =
                 view.map(NetworkView::interfaces).orElse(new TreeMap<>());
         InterfaceAddress uplink = interfaces.get(settings.uplink().interfaceName());
         if (uplink != null && !uplink.hasRoutable(family)) {
             return Optional.of("uplink interface %s has no %s address"
-                    .formatted(settings.uplink().interfaceName(), family));
+                    .formatted(settings.uplink().interfaceName(), family.label()));
         }
         for (Segment segment : model.segments().values()) {
             Optional<IpPrefix> network = segment.network(family).map(Segment.Network::prefix);
