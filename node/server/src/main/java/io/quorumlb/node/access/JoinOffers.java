@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
 
 /**
  * Encrypted credentials for hosts that are about to join. An offer is served once. It expires after {@link #LIFETIME},
- * or when its node joins, is removed or is replaced. Offers for different hosts may share a name, and thus a token. Thread-safe.
+ * when its node joins, is removed or is replaced, or when its host fetches a newer offer. Offers for different hosts may
+ * share a name, and thus a token. Thread-safe.
  */
 public final class JoinOffers {
     /** The lifetime of an offer. */
@@ -42,11 +43,15 @@ public final class JoinOffers {
 
     /**
      * The offer is valid while all of {@code awaited} are committed unchanged. {@code encrypted} is empty once the offer
-     * has been served or has expired.
+     * has been served or superseded, or has expired.
      */
-    private record Offer(long since, List<ClusterNode> awaited, ByteString encrypted) {
+    private record Offer(long since, List<ClusterNode> awaited, ByteString encrypted, boolean isSuperseded) {
         Offer spent() {
-            return new Offer(since, awaited, ByteString.EMPTY);
+            return new Offer(since, awaited, ByteString.EMPTY, isSuperseded);
+        }
+
+        Offer superseded() {
+            return new Offer(since, awaited, ByteString.EMPTY, true);
         }
     }
 
@@ -90,7 +95,7 @@ public final class JoinOffers {
         String host = request.getAddress().isEmpty()
                 ? ""
                 : Ipv4Address.parse(request.getAddress()).toString();
-        var offer = new Offer(nanoTime.getAsLong(), awaited(request.getNode()), encrypted);
+        var offer = new Offer(nanoTime.getAsLong(), awaited(request.getNode()), encrypted, false);
         expire();
         // A retried call must not revive an offer that was served.
         offers.putIfAbsent(new Key(name, host), offer);
@@ -150,10 +155,23 @@ public final class JoinOffers {
         if (!error.isEmpty()) {
             throw new NoSuchElementException(error);
         }
+        key.ifPresent(this::supersedeEarlierOffers);
         return offer.encrypted().toByteArray();
     }
 
+    /** An offer for a bootstrap host names no node, so the committed nodes do not show that the host has joined. */
+    private void supersedeEarlierOffers(Key served) {
+        offers.entrySet().stream()
+                .takeWhile(entry -> !entry.getKey().equals(served))
+                .filter(entry ->
+                        !served.host().isEmpty() && entry.getKey().host().equals(served.host()))
+                .forEach(entry -> entry.setValue(entry.getValue().superseded()));
+    }
+
     private String invalidReason(Offer offer) {
+        if (offer.isSuperseded()) {
+            return "the join token has expired: this host has used a newer one";
+        }
         if (offer.encrypted().isEmpty()) {
             return isExpired(offer) ? "the join token has expired" : "the join token was already used";
         }

@@ -99,6 +99,17 @@ class JoinOffersTest {
     }
 
     @Test
+    void newerTokenEndsTheEarlierOfferOfItsHostOnly() {
+        String newer = "b".repeat(32);
+        offers.put(offer("").toBuilder().setAddress("192.0.2.12").build());
+        offers.put(offer("").toBuilder().setAddress("192.0.2.13").build());
+        offers.put(offer("").toBuilder().setName(newer).setAddress("192.0.2.12").build());
+        assertArrayEquals(new byte[] {7}, offers.take(newer, CLIENT, "192.0.2.12"));
+        assertEquals("the join token has expired: this host has used a newer one", rejection("192.0.2.12"));
+        assertArrayEquals(new byte[] {7}, offers.take(NAME, CLIENT, "192.0.2.13"));
+    }
+
+    @Test
     void expiredAndUnknownTokensAreToldApart() {
         assertTrue(rejection("").startsWith("the join token is unknown"));
         offers.put(offer("n4"));
