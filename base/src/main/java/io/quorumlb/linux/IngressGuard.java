@@ -29,6 +29,8 @@ public final class IngressGuard {
     private static final int NF_DROP = 0;
     private static final int HOOK_PRIORITY = -500;
     private static final int ENOENT = 2;
+    private static final int EINVAL = 22;
+    private static final int EPROTONOSUPPORT = 93;
 
     private IngressGuard() {}
 
@@ -56,7 +58,7 @@ public final class IngressGuard {
     }
 
     /**
-     * Returns whether the table exists.
+     * Returns whether the table exists; false on a kernel without nftables.
      *
      * @throws LinuxException if the kernel rejects the query
      */
@@ -67,11 +69,16 @@ public final class IngressGuard {
                     .executeNetfilter("reading the ingress guard");
             return true;
         } catch (LinuxException error) {
-            if (error.errno() != ENOENT) {
+            if (!meansNoTable(error)) {
                 throw error;
             }
             return false;
         }
+    }
+
+    /** A kernel without nfnetlink rejects the socket; one without nf_tables rejects the query as invalid. */
+    static boolean meansNoTable(LinuxException error) {
+        return error.errno() == ENOENT || error.errno() == EPROTONOSUPPORT || error.errno() == EINVAL;
     }
 
     /** Removes the table if it exists. */
