@@ -68,7 +68,7 @@ class NodeMaintenanceTest {
     }
 
     @Test
-    void maintenanceWaitsForTheNewOwnerOfAVipAndNamesWhatARestartBreaks() throws TextFormat.ParseException {
+    void maintenanceWaitsForTheNewVipOwnerAndWarnsAboutSourceNatConnections() throws TextFormat.ParseException {
         String vip = GIVEN_AWAY
                 + "vips { address: '10.20.0.50' source_nat: true owner: '%s' state: VIP_STATE_%s } packets: 7 ";
         progress(

@@ -70,7 +70,7 @@ class ObjectCommandsTest {
     }
 
     @Test
-    void aListFollowsItsPages() throws Exception {
+    void listFetchesAllPages() throws Exception {
         node.answers("ListPools", pools("t1", "a", "b"))
                 .answers("ListPools", pools("t2", "c"))
                 .answers("ListPools", pools("", "d"));
@@ -93,7 +93,7 @@ class ObjectCommandsTest {
     }
 
     @Test
-    void aListThatDoesNotEndIsGivenUp() {
+    void endlessPaginationIsAborted() {
         node.answers("ListPools", pools("t1", "a"));
         CommandResult.at(node, "pool list").endsWith(ExitCode.UNKNOWN).says("repeated a page token");
     }
@@ -134,7 +134,7 @@ class ObjectCommandsTest {
     }
 
     @Test
-    void whatDoesNotExistIsSaid() {
+    void missingObjectIsReported() {
         node.fails("ListPools", Status.NOT_FOUND.withDescription("pool 'wbe' does not exist"));
         CommandResult.at(node, "pool show wbe")
                 .endsWith(ExitCode.FAILURE)
@@ -272,7 +272,7 @@ class ObjectCommandsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("sets")
-    void setAsksForTheObjectAsItShouldBe(String line, String list, Message present, Message asked) {
+    void setFallsBackToApplyWithTheDesiredObject(String line, String list, Message present, Message asked) {
         // A released node has no update RPCs.
         node.answers(list, present)
                 .answers("Apply", DONE)
@@ -332,7 +332,7 @@ class ObjectCommandsTest {
     }
 
     @Test
-    void aSiteFileHasLabels() {
+    void manifestHasLabels() {
         String text = """
                 pools:
                 - name: web

@@ -91,7 +91,7 @@ class ReadCommandsTest {
     }
 
     @Test
-    void textOfOthersForgesNoRowAndMovesNoCursor() {
+    void untrustedTextCannotForgeTableRowsOrMoveTheCursor() {
         ListMembersResponse members = ObjectSamples.members();
         MemberTimers timers = MemberTimers.newBuilder()
                 .setHold(MemberHold.newBuilder()
@@ -115,7 +115,7 @@ class ReadCommandsTest {
 
     @ParameterizedTest(name = "{0}: {4}")
     @MethodSource("tables")
-    void peopleSeeATable(String line, String method, Message response, ExitCode code, String golden) {
+    void defaultOutputIsATable(String line, String method, Message response, ExitCode code, String golden) {
         node.answers(method, response);
         CommandResult ran = CommandResult.at(node, line).endsWith(code).writesGolden(golden);
         assertEquals("", ran.err());
@@ -123,7 +123,7 @@ class ReadCommandsTest {
 
     @ParameterizedTest(name = "-o json {0}: {4}")
     @MethodSource("tables")
-    void programsSeeTheProto3JsonOfTheResponse(
+    void jsonOutputIsTheProto3JsonOfTheResponse(
             String line, String method, Message response, ExitCode code, String ignoredGolden) throws Exception {
         node.answers(method, response);
         CommandResult ran = CommandResult.at(node, "-o json " + line).endsWith(code);
@@ -150,7 +150,7 @@ class ReadCommandsTest {
     }
 
     @Test
-    void statusIsNoWhenAMajorityIsKnownAndNotConverged() {
+    void statusFailsWhenAMajorityIsKnownAndNotConverged() {
         var status = Samples.converged().toBuilder().setConverged(false);
         status.getNodesBuilder(2).setReachable(false);
         node.answers("GetClusterStatus", status.build());
@@ -209,7 +209,7 @@ class ReadCommandsTest {
     }
 
     @Test
-    void slotsThatContradictTheirDigestAreNo() {
+    void slotsFailOnADigestMismatch() {
         var slots = Samples.slots().toBuilder();
         slots.setOwners(17, slots.getOwners(17) % 4 + 1);
         node.answers("GetPoolSlots", slots.build());
@@ -218,7 +218,7 @@ class ReadCommandsTest {
     }
 
     @Test
-    void poolWithoutAGenerationSaysSo() {
+    void poolWithoutAGenerationIsReported() {
         node.answers(
                 "GetPoolSlots", GetPoolSlotsResponse.newBuilder().setPoolId(1).build());
         CommandResult.at(node, "pool slots web").endsWith(ExitCode.SUCCESS).writes("pool web has no generation yet\n");

@@ -103,7 +103,7 @@ class UsageTest {
                 "trace 47 10.40.0.9:1 10.99.0.10| CLIENT: '10.40.0.9:1' must not include a port: protocol 47 has no ports",
                 "trace tcp 10.40.0.9:1 [fd00:99::10]:80| 10.40.0.9 and fd00:99::10 must have the same address family",
             })
-    void wrongLinesAreUsageErrorsAndAskNobody(String line, String part) {
+    void invalidCommandLinesAreUsageErrorsAndSendNoRequest(String line, String part) {
         CommandResult ran =
                 CommandResult.line(line).endsWith(ExitCode.USAGE).says(part).writes("");
         assertTrue(ran.err().lines().allMatch(said -> said.startsWith("lbctl: ")), ran.err());
@@ -117,7 +117,7 @@ class UsageTest {
         "help member drain, lbctl member drain [",
         "member help drain, lbctl member drain ["
     })
-    void helpIsAWordToo(String line, String usage) {
+    void helpIsAlsoASubcommand(String line, String usage) {
         CommandResult ran = CommandResult.line(line).endsWith(ExitCode.SUCCESS);
         assertTrue(ran.out().startsWith("Usage: " + usage), ran.out());
     }
@@ -137,20 +137,20 @@ class UsageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--help", "member --help", "member drain --help", "pool create -h"})
-    void helpIsDataAndTrue(String line) {
+    void helpGoesToStandardOutputAndSucceeds(String line) {
         CommandResult ran = CommandResult.line(line).endsWith(ExitCode.SUCCESS);
         assertTrue(ran.out().startsWith("Usage: lbctl"), ran.out());
         assertEquals("", ran.err());
     }
 
     @Test
-    void versionIsTold() {
+    void versionIsPrinted() {
         assertTrue(
                 CommandResult.line("--version").endsWith(ExitCode.SUCCESS).out().startsWith("lbctl "));
     }
 
     @Test
-    void globalOptionsStandBeforeOrAfterTheVerb() {
+    void globalOptionsMayPrecedeOrFollowTheSubcommand() {
         try (var node = new FakeNode().answers("ListPools", ObjectSamples.pools())) {
             String options = " --endpoints " + node.endpoint() + " --timeout 60s -o json ";
             String before = CommandResult.line(options + "pool list")

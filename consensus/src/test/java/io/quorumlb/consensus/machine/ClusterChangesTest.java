@@ -147,7 +147,7 @@ class ClusterChangesTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void aFollowerKnowsWhatThereIs(long seed) {
+    void replayedChangesReproduceTheState(long seed) {
         RandomCommands source = new RandomCommands(seed);
         ClusterState state = ClusterState.empty();
         var follower = new Follower();
@@ -161,7 +161,7 @@ class ClusterChangesTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void manyEntriesAtOnceAreTheirSum(long seed) {
+    void changesAcrossManyEntriesReproduceTheModel(long seed) {
         ClusterState state = RandomCommands.state(seed, COMMANDS);
         var follower = new Follower();
         List<ClusterChange> all = ClusterChanges.between(ClusterState.empty(), state);
@@ -187,7 +187,7 @@ class ClusterChangesTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void poolsThatAreAsTheyWereAreNotNamed(long seed) {
+    void unchangedPoolsAreNotListed(long seed) {
         RandomCommands source = new RandomCommands(seed);
         ClusterState state = ClusterState.empty();
         for (int i = 0; i < COMMANDS; i++) {
@@ -206,7 +206,7 @@ class ClusterChangesTest {
     }
 
     @Test
-    void nothingDiffersFromItself() {
+    void equalStatesHaveNoChanges() {
         ClusterState state = RandomCommands.state(7, COMMANDS);
         assertEquals(new TreeSet<>(), state.poolsChangedSince(state));
         assertEquals(List.of(), ClusterChanges.between(state, state));

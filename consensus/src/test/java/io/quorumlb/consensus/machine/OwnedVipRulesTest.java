@@ -79,7 +79,7 @@ class OwnedVipRulesTest {
         "192.0.2.255, network or broadcast address",
         "fd00:2::, network or broadcast address"
     })
-    void vipNeedsAnAddressOfItsOwn(String vip, String reason) {
+    void vipNeedsAnUnusedAddress(String vip, String reason) {
         net.assertRejected(listener("web", "web", vip, 80), "listener.vip", reason);
         net.assertRejected(loadBalancer(vip), "load_balancer.vip", reason);
     }

@@ -154,7 +154,7 @@ class BadInputTest {
                 "prefix: '10.20.0.0/24' gateways { node: 'n1' address: 'fd00::1' } | segment.prefix6 is not set, but gateway fd00::1",
                 "prefix6: 'fd00::/64' gateways { node: 'n1' address: 'fd01::1' } | gateway fd01::1 of node n1 is outside its segment"
             })
-    void networksOfSegmentsAreOfTheirFamily(String fields, String words) throws Exception {
+    void segmentNetworksMustMatchTheirAddressFamily(String fields, String words) throws Exception {
         var text = "name: 'p2' " + (fields == null ? "" : fields);
         Segment message = TextFormat.parse(text, Segment.class);
         refused(words, () -> ModelCodec.fromWire(message));
@@ -214,7 +214,7 @@ class BadInputTest {
                 "type: MONITOR_TYPE_GRPC tls_name: 'a.example'   | monitor.tls_name 'a.example' requires TLS: set monitor.tls",
                 "type: MONITOR_TYPE_GRPC service: 'a b'          | monitor service 'a b': 0..255 printable"
             })
-    void aMonitorHasWhatItsTypeNeedsAndNothingElse(String fields, String words) throws Exception {
+    void monitorFieldsMustMatchItsType(String fields, String words) throws Exception {
         HealthMonitor message = TextFormat.parse(
                 "interval_millis: 1000 timeout_millis: 500 rise: 2 fall: 3 " + fields, HealthMonitor.class);
         refused(words, () -> MonitorCodec.fromWire(message));

@@ -46,14 +46,14 @@ class KernelDatapathTest {
     @ParameterizedTest
     @ValueSource(strings = {"bookworm", "trixie"})
     @Timeout(1800)
-    void everythingIsAsInUserSpace(String release) throws IOException, InterruptedException {
+    void kernelDatapathBehavesLikeTheUserspaceDatapath(String release) throws IOException, InterruptedException {
         EmulatedMachine.runTests("kernel-datapath", release, TESTS, libraries);
     }
 
     /** Open vSwitch 3.1.0 counts the processors too early then, and has nobody take packets from the kernel. */
     @Test
     @Timeout(1800)
-    void aSwitchThatStartsWithItsMachineForwards() throws IOException, InterruptedException {
+    void switchStartedAtBootForwards() throws IOException, InterruptedException {
         EmulatedMachine.run(
                 "early-start",
                 "bookworm",

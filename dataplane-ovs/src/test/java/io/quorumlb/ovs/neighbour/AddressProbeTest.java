@@ -21,7 +21,7 @@ class AddressProbeTest {
     }
 
     @Test
-    void onlyUsedAddressesAnswer() {
+    void onlyUsedAddressesRespond() {
         try (var node = new Namespace("prober");
                 var other = new Namespace("probed")) {
             node.connect("eth0", other, "eth0");

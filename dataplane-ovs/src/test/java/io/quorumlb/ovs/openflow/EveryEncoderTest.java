@@ -346,13 +346,13 @@ class EveryEncoderTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("names")
-    void bytesAreTheRecordedOnes(String name) throws IOException {
+    void encodedBytesMatchTheGoldenFile(String name) throws IOException {
         Golden golden = goldens().get(name);
         assertEquals(golden == null ? "an entry" : golden.bytes(), hex(encoded().getOrDefault(name, _ -> {})), name);
     }
 
     @Test
-    void openVSwitchReadsInThemWhatIsMeant() throws IOException {
+    void openVSwitchDecodesTheBytesAsIntended() throws IOException {
         OvsTools.require("ovs-ofctl");
         Map<String, Golden> goldens = goldens();
         assertEquals(encoded().keySet(), goldens.keySet());

@@ -43,13 +43,13 @@ class PipelineTest {
 
     /** The file is what a reviewer reads; a change of it is a change of what every switch holds. */
     @Test
-    void theSitesFlowsAreThoseOfTheFile() throws IOException {
+    void labFlowsMatchTheGoldenFile() throws IOException {
         golden("site.flows", FLOWS.values().stream().map(Flow::toString).toList());
     }
 
     /** All kinds of listeners in both families; of the slots, of which the other file has enough, the first of a pool. */
     @Test
-    void theFlowsOfAllKindsAreThoseOfTheFile() throws IOException {
+    void flowsOfAllKindsMatchTheGoldenFile() throws IOException {
         golden(
                 "dual-stack.flows",
                 DUAL_STACK.values().stream()
@@ -102,7 +102,7 @@ class PipelineTest {
     }
 
     @Test
-    void everyMemberThatOwnsASlotHasTheRowsThatCarryItsPackets() {
+    void everySlotOwnerHasItsForwardingFlows() {
         for (int member : LabIntent.table(1, 1, 1, 1).slotsByMember().keySet()) {
             assertEquals(1, ofMember(PipelineTable.MEMBER, member), "MEMBER row of " + member);
             assertEquals(1, ofMember(PipelineTable.UN_DNAT, member), "UN_DNAT row of " + member);
@@ -131,7 +131,7 @@ class PipelineTest {
     }
 
     @Test
-    void allFlowsAreOursAndPermanent() {
+    void allFlowsHaveOurCookieAndNoTimeout() {
         FLOWS.values().forEach(flow -> {
             assertEquals(Cookie.OWNER, flow.cookie() & Cookie.OWNER_MASK);
             assertEquals(Flow.Lifetime.PERMANENT, flow.lifetime());
@@ -148,7 +148,7 @@ class PipelineTest {
     }
 
     @Test
-    void whatIsReadBackIsTheTable() {
+    void slotFlowsDecodeToTheSlotTable() {
         SlotTable table = LabIntent.table(1, 1, 1, 1);
         assertEquals(table, readBack(FLOWS));
         assertEquals("0a16713c5a9eb94d", readBack(FLOWS).digest().toString());
@@ -215,7 +215,7 @@ class PipelineTest {
     }
 
     @Test
-    void withoutANextHopRepliesMeetTheMiss() {
+    void repliesHitTheTableMissWithoutANextHop() {
         var unknown = TestIntents.intent(
                 INTENT.uplink(),
                 new TreeMap<>(),
@@ -231,7 +231,7 @@ class PipelineTest {
     }
 
     @Test
-    void aMemberWithoutMacHasNoWayOut() {
+    void memberWithoutMacHasNoEgressFlow() {
         ServedPool pool = INTENT.pools().getFirst();
         List<ServedMember> members = pool.members().stream()
                 .map(member -> member.id() == 3
@@ -249,7 +249,7 @@ class PipelineTest {
     }
 
     @Test
-    void theMarkerTellsGenerationAndDigest() {
+    void markerEncodesGenerationAndDigest() {
         assertEquals(
                 "cookie=0x51550f0001000000,table=250,priority=100,reg0=0x1,"
                         + "actions=set_field:0xa16713c->reg1,set_field:0x5a9eb94d->reg2,set_field:0x7->reg3",

@@ -183,7 +183,7 @@ public class SegmentClientPacketsTest {
     }
 
     @Test
-    void aNatListenerHasALimitOnNewConnectionsToo() throws Exception {
+    void natListenerEnforcesTheConnectionRateLimit() throws Exception {
         IpAddress vip = DualStackFixture.vip(IpFamily.IPV4, 3);
         IpAddress outsider = DualStackFixture.address(IpFamily.IPV4, DualStackLab.CLIENT_NETWORK, 1);
         SwitchIntent limited = intent().with(

@@ -61,7 +61,7 @@ abstract class DatapathContract extends EmptyPoolContract {
     // ---- installing ----
 
     @Test
-    void whatIsInstalledIsReadBackEqual() throws DatapathException {
+    void installedFlowsAreReadBackUnchanged() throws DatapathException {
         try (var datapath = bench().open()) {
             assertFalse(datapath.connected(), "nobody has called yet");
             List<Flow> desired = SampleFlows.all();
@@ -81,7 +81,7 @@ abstract class DatapathContract extends EmptyPoolContract {
     }
 
     @Test
-    void onlyTheDifferenceIsSentAndMade() throws DatapathException {
+    void onlyTheDifferenceIsSentAndApplied() throws DatapathException {
         try (var datapath = bench().open()) {
             install(datapath, slots(64, 1));
             long sent = datapath.flowModsSent();
@@ -98,7 +98,7 @@ abstract class DatapathContract extends EmptyPoolContract {
     }
 
     @Test
-    void aMeterIsReadBackAndTakesItsFlowsWithIt() throws DatapathException {
+    void meterIsReadBackAndItsDeletionRemovesItsFlows() throws DatapathException {
         var meter = new Meter(ConnectionRateFlows.meterOf(1), 100, 100);
         var metered = new Flow(
                 new FlowKey(9, 5, Match.of()),
@@ -122,7 +122,7 @@ abstract class DatapathContract extends EmptyPoolContract {
     }
 
     @Test
-    void whatTheSwitchRefusesChangesNothing() throws DatapathException {
+    void rejectedUpdateChangesNothing() throws DatapathException {
         try (var datapath = bench().open()) {
             List<Flow> before = slots(16, 1);
             install(datapath, before);
@@ -148,7 +148,7 @@ abstract class DatapathContract extends EmptyPoolContract {
     }
 
     @Test
-    void aFullTableRefusesOneMoreAndKeepsTheRest() throws DatapathException {
+    void fullTableRejectsANewFlowAndKeepsTheRest() throws DatapathException {
         try (var datapath = bench().open()) {
             install(datapath, slots(16, 1));
             bench().limit(11, 16);
@@ -171,7 +171,7 @@ abstract class DatapathContract extends EmptyPoolContract {
     }
 
     @Test
-    void aPoolIsReadAloneAsItIsAmongAll() throws DatapathException {
+    void poolDumpMatchesTheFullDump() throws DatapathException {
         Flow theirs = new Flow(new FlowKey(20, 7, Match.of()), FOREIGN, List.of());
         bench().put(theirs);
         try (var datapath = bench().open()) {
@@ -204,7 +204,7 @@ abstract class DatapathContract extends EmptyPoolContract {
     }
 
     @Test
-    void blocksOfPoolsAreReadAsTheyAreAmongAll() throws DatapathException {
+    void poolBlockDumpsMatchTheFullDump() throws DatapathException {
         bench().put(new Flow(new FlowKey(20, 7, Match.of()), FOREIGN, List.of()));
         try (var datapath = bench().open()) {
             List<Flow> flows = new ArrayList<>();
@@ -228,7 +228,7 @@ abstract class DatapathContract extends EmptyPoolContract {
     }
 
     @Test
-    void aPoolIsNotReadAloneBeforeTheWhole() throws DatapathException {
+    void poolDumpRequiresAnEarlierFullDump() throws DatapathException {
         try (var datapath = bench().open()) {
             SortedSet<Integer> pools = new TreeSet<>(List.of(1));
             var refusal = assertThrows(DatapathException.class, () -> datapath.readBack(pools));
@@ -244,7 +244,7 @@ abstract class DatapathContract extends EmptyPoolContract {
     // ---- frames ----
 
     @Test
-    void aFrameLeavesByItsPortPastAllTables() throws DatapathException {
+    void packetOutBypassesAllTables() throws DatapathException {
         byte[] frame = ArpFrame.announcement(ContractFixture.own(10), Ipv4Address.parse("10.99.0.10"))
                 .bytes();
         try (var datapath = bench().open()) {
@@ -261,7 +261,7 @@ abstract class DatapathContract extends EmptyPoolContract {
     }
 
     @Test
-    void aFrameWithoutAHeaderIsNoErrorAndCostsNotTheConnection() throws DatapathException {
+    void truncatedFrameCausesNoErrorOrDisconnect() throws DatapathException {
         try (var datapath = bench().open()) {
             datapath.packetOut(3, new byte[13]);
             assertTrue(datapath.connected());
@@ -274,7 +274,7 @@ abstract class DatapathContract extends EmptyPoolContract {
     // ---- others ----
 
     @Test
-    void flowsOfOthersAreListedAndSpared() throws DatapathException {
+    void foreignFlowsAreListedAndKept() throws DatapathException {
         Flow theirs = new Flow(
                 new FlowKey(11, 50, Match.of().with(Field.REG0, 1)), FOREIGN, List.of(new Instruction.GotoTable(12)));
         bench().put(theirs);
@@ -292,7 +292,7 @@ abstract class DatapathContract extends EmptyPoolContract {
     }
 
     @Test
-    void addingReplacesAFlowOfTheSameKeyWhoeverOwnsIt() throws DatapathException {
+    void addReplacesAFlowWithTheSameKeyRegardlessOfOwner() throws DatapathException {
         Flow theirs = new Flow(slot(0, 9).key(), FOREIGN, List.of());
         bench().put(theirs);
         try (var datapath = bench().open()) {
@@ -304,7 +304,7 @@ abstract class DatapathContract extends EmptyPoolContract {
     }
 
     @Test
-    void whatOthersAlterAndRemoveIsSeenAndPutRight() throws DatapathException {
+    void externalChangesAreDetectedAndRepaired() throws DatapathException {
         try (var datapath = bench().open()) {
             List<Flow> desired = slots(4, 1);
             install(datapath, desired);
@@ -320,7 +320,7 @@ abstract class DatapathContract extends EmptyPoolContract {
     }
 
     @Test
-    void anotherControllerAdoptsWhatIsThere() throws DatapathException {
+    void newControllerAdoptsExistingFlows() throws DatapathException {
         List<Flow> desired = Pipeline.flows(ContractFixture.intent());
         try (var first = bench().open()) {
             install(first, desired);
@@ -332,7 +332,7 @@ abstract class DatapathContract extends EmptyPoolContract {
     }
 
     @Test
-    void aClosedDatapathRefusesAndLeavesTheFlows() throws DatapathException {
+    void closedDatapathRejectsCallsAndKeepsTheFlows() throws DatapathException {
         Datapath closed = bench().open();
         install(closed, slots(4, 1));
         closed.close();
@@ -345,7 +345,7 @@ abstract class DatapathContract extends EmptyPoolContract {
     }
 
     @Test
-    void aRestartedSwitchIsEmptyAndTheNextCallSimplyWorks() throws DatapathException {
+    void restartedSwitchIsEmptyAndTheNextCallSucceeds() throws DatapathException {
         try (var datapath = bench().open()) {
             List<Flow> desired = slots(64, 1);
             install(datapath, desired);

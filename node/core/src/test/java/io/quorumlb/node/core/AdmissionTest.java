@@ -48,7 +48,7 @@ class AdmissionTest {
     }
 
     @Test
-    void theMeterIsRepairedSurvivesARestartAndGoesWithItsListener() {
+    void meterIsRepairedSurvivesARestartAndIsRemovedWithItsListener() {
         limit(100);
         assertEquals(Map.of(METER, meter(100, 0)), n1.ovs.meters);
 

@@ -74,14 +74,14 @@ class AttachmentCheckTest {
     }
 
     @Test
-    void withBothNothingIsWrong() {
+    void dualStackNodeHasNoProblem() {
         for (IpFamily family : IpFamily.values()) {
             assertEquals("", trouble(BOTH, family, "10.10.0.11 fd00:10::11 fe80::1", "10.20.0.11 fd00:20::11"));
         }
     }
 
     @Test
-    void anAddressThatIsMissingIsNamedForItsVersionOnly() {
+    void missingAddressIsReportedForItsFamilyOnly() {
         String uplink = "10.10.0.11 fd00:10::11";
         assertEquals(
                 "interface p2 of segment p2 has no address in fd00:20::/64",
@@ -93,7 +93,7 @@ class AttachmentCheckTest {
     }
 
     @Test
-    void aNextHopThatIsMissingIsNamed() {
+    void missingNextHopIsReported() {
         SortedMap<IpFamily, IpAddress> four = new TreeMap<>(BOTH.headMap(IpFamily.IPV6));
         assertEquals(
                 "no IPv6 next hop is configured on the uplink",
@@ -135,7 +135,7 @@ class AttachmentCheckTest {
     }
 
     @Test
-    void whatWasNotReadIsNotJudged() {
+    void unreadSourceIsNotChecked() {
         assertEquals(
                 Optional.empty(),
                 AttachmentCheck.familyProblem(settings(BOTH), MODEL, Optional.empty(), IpFamily.IPV6));

@@ -34,7 +34,7 @@ class HashFingerprintTest {
     }
 
     @Test
-    void aNodeWhoseSwitchHashesOtherwiseInstallsNothingAndLeaves() {
+    void nodeWithADifferentHashInstallsNothingAndLeavesService() {
         var cluster = SimCluster.started();
         cluster.node(ClusterFixture.N3).ovs.fingerprint = OTHER;
         ClusterFixture.configure(cluster.log);
@@ -59,7 +59,7 @@ class HashFingerprintTest {
     }
 
     @Test
-    void afterARestartOfTheSwitchItIsTakenAgainAndCounts() {
+    void fingerprintIsMeasuredAndEnforcedAgainAfterASwitchRestart() {
         var cluster = SimCluster.converged();
         NodeDriver node = cluster.node(ClusterFixture.N3);
         node.ovs.fingerprint = OTHER;
@@ -92,7 +92,7 @@ class HashFingerprintTest {
     }
 
     @Test
-    void aClusterThatHasNeverForwardedTakesTheBetterFunctionByItself() {
+    void newClusterSelectsTheDatapathHashAutomatically() {
         var cluster = SimCluster.started();
         cluster.log.elect(ClusterFixture.N1);
         cluster.until(() -> cluster.log.state().slotFunction() == SlotFunction.DP_HASH, Duration.ofSeconds(10));
@@ -102,7 +102,7 @@ class HashFingerprintTest {
     }
 
     @Test
-    void oneNodeThatHasNotProvenItKeepsWhatWorksEverywhere() {
+    void clusterKeepsMultipathIfOneNodeHasNotVerifiedTheDatapathHash() {
         var cluster = SimCluster.started();
         cluster.node(ClusterFixture.N3).ovs.fingerprint = TABLE_ONLY;
         cluster.log.elect(ClusterFixture.N1);
@@ -111,7 +111,7 @@ class HashFingerprintTest {
     }
 
     @Test
-    void theFormIsCommittedAndANodeThatCannotDoItDoesNotServe() {
+    void nodeThatLacksTheCommittedSlotFunctionDoesNotServe() {
         var cluster = SimCluster.converged();
         NodeDriver node = cluster.node(ClusterFixture.N3);
         assertEquals(

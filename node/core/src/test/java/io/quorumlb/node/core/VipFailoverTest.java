@@ -46,7 +46,7 @@ class VipFailoverTest {
     private final SimCluster sim = cluster.sim;
 
     @Test
-    void newVipsAreSpreadAndOnlyTheirOwnersAnswer() {
+    void newVipsAreSpreadAndOnlyTheirOwnersRespond() {
         assertEquals(
                 List.of(N1, N2, N3),
                 Stream.of(OF_N1, OF_N2, OF_N3)
@@ -95,7 +95,7 @@ class VipFailoverTest {
     }
 
     @Test
-    void isolatedLeaderProposesNothingAndKeepsAnswering() {
+    void isolatedLeaderProposesNothingAndKeepsResponding() {
         cluster.isolate(N1);
 
         sim.run(Duration.ofSeconds(4));

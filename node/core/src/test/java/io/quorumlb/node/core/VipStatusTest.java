@@ -117,7 +117,7 @@ class VipStatusTest {
     }
 
     @Test
-    void memberThatAnswersIsNamedWithTheRemedy() {
+    void memberThatRespondsIsNamedWithTheRemedy() {
         sim.node(N3).stations.put(OF_N3, List.of(ClusterFixture.mac(2)));
 
         sim.until(() -> !cluster.health(N1, OF_N3).conflicts().isEmpty(), LIMIT);

@@ -90,7 +90,7 @@ class NetworkReconcilerTest {
     }
 
     @Test
-    void whatIsSpoiledIsPutRight() throws Exception {
+    void driftIsRepaired() throws Exception {
         OvsTools.require("nft");
         OvsTools.require("ethtool");
         try (var machine = new Namespace("care");

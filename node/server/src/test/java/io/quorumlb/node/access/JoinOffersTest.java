@@ -110,7 +110,7 @@ class JoinOffersTest {
     }
 
     @Test
-    void expiredAndUnknownTokensAreToldApart() {
+    void expiredAndUnknownTokensHaveDistinctErrors() {
         assertTrue(rejection("").startsWith("the join token is unknown"));
         offers.put(offer("n4"));
         now.set(JoinOffers.LIFETIME.toNanos() + 1);

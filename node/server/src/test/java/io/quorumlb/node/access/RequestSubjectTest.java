@@ -60,7 +60,7 @@ class RequestSubjectTest {
     }
 
     @Test
-    void whatWritesSaysWhoItIs() {
+    void onlyWritesHaveWriteOptions() {
         var options = WriteOptions.newBuilder().setRequestId("r1").build();
         assertEquals(
                 "r1",

@@ -37,7 +37,7 @@ class ErrorHintsTest {
     }
 
     @Test
-    void whoMisspellsANameIsToldTheRightOne() {
+    void misspelledNameGetsASuggestion() {
         refuses(
                 "pool 'wbe' does not exist: did you mean 'web'?",
                 () -> node.api()
@@ -70,7 +70,7 @@ class ErrorHintsTest {
     }
 
     @Test
-    void whatHasComeIntoBeingMeanwhileIsNotSuggestedInItsOwnPlace() {
+    void concurrentlyCreatedObjectGetsARetryHint() {
         var refusal =
                 Status.NOT_FOUND.withDescription("pool 'web' does not exist").asRuntimeException();
         assertEquals(
@@ -81,7 +81,7 @@ class ErrorHintsTest {
     }
 
     @Test
-    void whatIsTakenNamesItsOwner() {
+    void conflictNamesTheOwner() {
         refuses(
                 "10.20.0.2:8080 is taken by member 'be1': a second pool can have this address and port only with forwarding source_nat or direct",
                 () -> node.api().createMember(SampleRequests.member("be2", "10.20.0.2:8080")));

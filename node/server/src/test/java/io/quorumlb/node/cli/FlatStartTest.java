@@ -279,7 +279,7 @@ class FlatStartTest {
     }
 
     @Test
-    void joinedHostIsToldThatItsOptionsHaveNoEffect() {
+    void joinedHostReportsIgnoredOptions() {
         expect(second, init(INIT) + " --unused 192.0.2.40", 0, "--unused is ignored; node n2 has [192.0.2.15]");
         expect(second, "init", 0, "For a new token, run 'lbnode init' on the first host");
     }
@@ -333,7 +333,7 @@ class FlatStartTest {
     }
 
     @Test
-    void waitNamesWhatTheClusterLacks() throws Exception {
+    void waitNamesTheUnmetCondition() throws Exception {
         expect(second, init(INIT), 0, "Node n2 is running");
         var environment = new Environment(
                 System.out,

@@ -79,7 +79,7 @@ class ReleasedConfigurationTest {
 
     /** What a file does not say has the default that it had then: whoever relies on it does not learn of another one. */
     @Test
-    void whatIsLeftAway() throws Exception {
+    void omittedFieldsHaveDefaults() throws Exception {
         NodeConfiguration smallest = read("smallest.yaml");
         assertEquals(nodes("10.0.0.", 1, 1), smallest.nodes());
         assertEquals(7401, smallest.ports().raft());
@@ -98,7 +98,7 @@ class ReleasedConfigurationTest {
     }
 
     @Test
-    void theSite() throws Exception {
+    void labConfigurationIsRead() throws Exception {
         NodeConfiguration site = read("site.yaml");
         assertEquals(new NodeId("n1"), site.self());
         assertEquals("quorumlb-site", site.clusterId());

@@ -74,7 +74,7 @@ class DoctorTest {
     }
 
     @Test
-    void whatIsPlantedIsFound() throws Exception {
+    void injectedFaultsAreFound() throws Exception {
         Path setting = directory.resolve("net/ipv4/ip_forward");
         Files.createDirectories(directory.resolve("net/ipv4"));
         Files.writeString(setting, "1\n");
@@ -107,7 +107,7 @@ class DoctorTest {
 
     /** Whoever asks again and again keeps nobody else from an answer, nor the node busy. */
     @Test
-    void whoAsksMeanwhileSharesTheNextLook() throws Exception {
+    void concurrentCallersShareTheNextCheck() throws Exception {
         var looks = new AtomicInteger();
         var entered = new CountDownLatch(1);
         var leave = new CountDownLatch(1);

@@ -56,7 +56,7 @@ class HostEnvironmentReaderTest {
     }
 
     @Test
-    void settingsOfTheKernelAreReadAndAbsentOnesAreNone() throws IOException {
+    void kernelSettingsAreReadAndMissingOnesAreEmpty() throws IOException {
         assertTrue(read(List.of()).forwarding().isEmpty());
         write("net/ipv4/ip_forward", "1\n");
         write("net/ipv6/conf/all/forwarding", "0\n");
@@ -74,7 +74,7 @@ class HostEnvironmentReaderTest {
     }
 
     @Test
-    void theDirectorysFileSystemHasRoom() throws IOException {
+    void freeSpaceOfTheDirectoryIsRead() throws IOException {
         DiskSpace space = read(List.of()).space() instanceof HostReading.Known<DiskSpace>(var known)
                 ? known
                 : new DiskSpace("", 0, 0);
@@ -87,7 +87,7 @@ class HostEnvironmentReaderTest {
     }
 
     @Test
-    void whoIsAbsentIsSaidToBe() {
+    void missingBirdAndInterfacesAreReported() {
         HostEnvironment found = read(List.of("datapath is system"));
         String bird = found.bird().orElse("");
         assertTrue(bird.startsWith("cannot reach BIRD at " + directory.resolve("bird.ctl")), bird);
@@ -97,7 +97,7 @@ class HostEnvironmentReaderTest {
     }
 
     @Test
-    void aSwitchThatDoesNotAnswerMakesNoDifferences() {
+    void differencesAreUnknownIfTheSwitchDoesNotRespond() {
         assertEquals(
                 new HostReading.Unknown<>("silent"),
                 read(
@@ -109,7 +109,7 @@ class HostEnvironmentReaderTest {
     }
 
     @Test
-    void aWatchdogIsThereAsLongAsItWrites() throws IOException {
+    void watchdogCountsAsRunningWhileItWrites() throws IOException {
         assertTrue(read(List.of()).watchdog().orElse("").startsWith("no watchdog is monitoring "));
         write("lease.watch", "0 7\n");
         Path watched = directory.resolve("lease.watch");

@@ -64,7 +64,7 @@ class PeerLinksTest {
     private final PeerStatistics tally = new PeerStatistics(_ -> {});
 
     @Test
-    void messagesArriveAsTheyWereSentButOlder() throws Exception {
+    void messagesArriveUnchangedExceptForTheirAge() throws Exception {
         Heartbeat sent = GossipMessages.beat(N1, 7, 1).agedBy(Duration.ofMillis(40));
         try (LoopbackPeer peer = LoopbackPeer.n2(0);
                 PeerLinks links = links(peer.address())) {
@@ -125,7 +125,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void aPeerSaysWhatItCountedAndOnlyForItself() throws Exception {
+    void peerReportsOnlyItsOwnCounters() throws Exception {
         Duration limit = Duration.ofSeconds(20);
         var wanted = GetCountersRequest.newBuilder().setPool("web").build();
         LoopbackPeer peer = LoopbackPeer.n2(0);
@@ -154,7 +154,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void aPeerSaysWhatItWouldDoWithAPacketAndOnlyForItself() throws Exception {
+    void peerReportsOnlyItsOwnPacketTrace() throws Exception {
         Duration limit = Duration.ofSeconds(20);
         var packet = TracedPacket.newBuilder().setSourceAddress("10.40.0.9").build();
         CountDownLatch busy = new CountDownLatch(1);
@@ -196,7 +196,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void aReturnedPeerIsHeardAgain() throws Exception {
+    void restartedPeerIsReconnected() throws Exception {
         LoopbackPeer first = LoopbackPeer.n2(0);
         try (PeerLinks links = links(first.address())) {
             await("connected", () -> links.connected().contains(N2));
@@ -213,7 +213,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void aCutPathIsNoticedAndUsedAgainWhenItIsBack() throws Exception {
+    void brokenPathIsDetectedAndReusedAfterRecovery() throws Exception {
         try (LoopbackPeer peer = LoopbackPeer.n2(0);
                 StallingProxy valve = new StallingProxy(peer.address());
                 PeerLinks links = links(valve.address())) {
@@ -275,7 +275,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void aPeerThatRefusesUsIsNotConnected() throws Exception {
+    void peerThatRejectsThisNodeIsNotConnected() throws Exception {
         NodeSettings stranger = LoopbackPeer.settings("other-site", N1, List.of(N1, N2));
         // A link counts as connected once its peer has had this time to refuse it.
         LinkTimeouts patient = new LinkTimeouts(
@@ -300,7 +300,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void aProposalIsAnsweredByTheLeader() throws Exception {
+    void leaderRespondsToAProposal() throws Exception {
         try (LoopbackPeer leader = LoopbackPeer.n2(0);
                 PeerLinks links = links(PATIENT, leader.address())) {
             await("connected", () -> links.connected().contains(N2));
@@ -320,7 +320,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void aLeaderThatFallsSilentLeavesTheOutcomeUnknown() throws Exception {
+    void unresponsiveLeaderLeavesTheOutcomeUnknown() throws Exception {
         try (LoopbackPeer leader = LoopbackPeer.n2(0);
                 PeerLinks links = links(leader.address())) {
             await("connected", () -> links.connected().contains(N2));
@@ -330,7 +330,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void nobodyIsAskedAboutANodeWithoutALink() throws Exception {
+    void proposalToANodeWithoutALinkReturnsNotLeader() throws Exception {
         try (LoopbackPeer peer = LoopbackPeer.n2(0);
                 PeerLinks links = links(peer.address())) {
             ProposeOutcome outcome = links.propose(N1, COMMAND).get(30, TimeUnit.SECONDS);

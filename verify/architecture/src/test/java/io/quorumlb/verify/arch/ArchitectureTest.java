@@ -133,7 +133,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void purePackagesReadNoClockChanceThreadOrEnvironment() {
+    void purePackagesUseNoClockRandomnessThreadOrEnvironment() {
         assertNone("pure packages use no clock, randomness, threads or environment", calls(NONDETERMINISTIC));
     }
 
@@ -186,7 +186,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void noTwoClassesNeedEachOtherToStart() {
+    void thereAreNoClassInitializationCycles() {
         var initializers = new InitializerGraph(ProductClasses.classes());
         assertNone(
                 "cyclic static initialisation reads null fields or deadlocks",
@@ -213,7 +213,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void staticFieldsAreFinalAndNothingHidesInThreads() {
+    void staticFieldsAreFinalAndThreadLocalsAreNotUsed() {
         assertNone("static fields are final", fields(field -> isMutableStatic(field)));
         assertNone("no ThreadLocal", fields(field -> field.getRawType().isAssignableTo(ThreadLocal.class)));
         assertNone(
@@ -237,7 +237,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void namesSaySomething() {
+    void namesAreNotVague() {
         assertNone(
                 "these names are too vague",
                 ProductClasses.classes().stream()
@@ -249,7 +249,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void testsNeitherSleepNorMockNorAreSwitchedOff() {
+    void testsNeitherSleepNorMockNorAreDisabled() {
         var tests = ProductClasses.tests();
         assertTrue(tests.stream().anyMatch(type -> type.getName().equals(ArchitectureTest.class.getName())));
         assertNone(

@@ -108,7 +108,7 @@ final class RunbookIT {
 
     @Test
     @Timeout(600)
-    void everyCommandDoesWhatItIsAskedOrSaysWhyNot(Lab lab) throws IOException {
+    void everyCommandTakesEffectOrReportsAnError(Lab lab) throws IOException {
         Container node = lab.container("n1");
         List<String> wrong = new ArrayList<>();
         try {
