@@ -112,6 +112,7 @@ declare namespace Api {
     slots: number;
     observations: MemberObservation[];
     heldDown: string;
+    keepsConnections: boolean;
     timers?: Timers;
   }
   interface Members {

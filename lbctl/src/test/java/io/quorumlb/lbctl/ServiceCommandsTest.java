@@ -187,6 +187,10 @@ class ServiceCommandsTest {
         assertShows(ok("pool list"), "modes .* direct\\n");
         assertShows(ok("pool set modes --forwarding nat"), "forwarding direct -> ");
         assertShows(ok("pool set modes --forwarding nat"), "no changes");
+
+        assertShows(ok("pool set modes --on-failure drain"), "on.failure reset -> drain");
+        assertShows(ok("pool show modes"), "on.failure +drain");
+        assertShows(ok("pool set modes --on-failure reset"), "on.failure drain -> reset");
     }
 
     @Test

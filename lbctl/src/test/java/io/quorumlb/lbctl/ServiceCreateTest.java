@@ -14,6 +14,7 @@ import io.quorumlb.proto.v1.ListSegmentsResponse;
 import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.ObjectChange;
+import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Segment;
 import java.util.List;
 import java.util.Map;
@@ -165,6 +166,20 @@ class ServiceCreateTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "192.0.2.21, ON_FAILURE_DRAIN",
+        "192.0.2.21 --on-failure reset, ON_FAILURE_UNSPECIFIED",
+        "192.0.2.21 --protocol udp --monitor tcp, ON_FAILURE_UNSPECIFIED"
+    })
+    void tcpServiceDrainsFailedMembersByDefault(String arguments, OnFailure expected) {
+        try (var node = node(2, segment("lan", "192.0.2.0/24", ""))) {
+            node.answers("Apply", created(4));
+            CommandResult.at(node, CREATE + arguments).endsWith(ExitCode.SUCCESS);
+            assertEquals(expected, applied(node).getLast().getSite().getPools(0).getOnFailure());
+        }
+    }
+
     @Test
     void memberWithoutOneFittingSegmentIsRejectedWithTheRemedy() {
         try (var none = node(2);
@@ -212,6 +227,7 @@ class ServiceCreateTest {
     @CsvSource({
         CREATE + "192.0.2.21, Pool.forwarding",
         "pool create web --forwarding direct, Pool.forwarding",
+        "pool create web --on-failure drain, Pool.on_failure",
         "pool create web --probe-address member, HealthMonitor.address",
         "listener create web 192.0.2.50:80 --pool web --connection-rate 9, Listener.max_new_connections_per_second",
         "segment create lan 192.0.2.0/24 --router 192.0.2.1, Segment.router"
@@ -229,7 +245,7 @@ class ServiceCreateTest {
     void natServiceNeedsNoNewFeatureLevel() {
         try (var node = node(1, segment("rack", "10.1.0.0/24", ""))) {
             node.answers("Apply", created(4));
-            CommandResult.at(node, CREATE + "10.1.0.5 --forwarding nat")
+            CommandResult.at(node, CREATE + "10.1.0.5 --forwarding nat --on-failure reset")
                     .endsWith(ExitCode.SUCCESS)
                     .says("must route its replies through the nodes");
         }

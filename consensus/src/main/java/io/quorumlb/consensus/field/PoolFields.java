@@ -2,6 +2,7 @@ package io.quorumlb.consensus.field;
 
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.Labels;
+import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.monitor.HealthMonitor;
@@ -24,6 +25,9 @@ public final class PoolFields {
             new ObjectField<>("follow,port", "followed pool", Pool::follow, Pool::withFollow);
     public static final ObjectField<Pool, Forwarding> FORWARDING =
             new ObjectField<>("forwarding", "forwarding mode", Pool::forwarding, Pool::withForwarding);
+    public static final ObjectField<Pool, OnFailure> ON_FAILURE =
+            new ObjectField<>("on_failure", "on-failure", Pool::onFailure, Pool::withOnFailure);
+
     public static final ObjectField<Pool, Labels> LABELS = new ObjectField<>(
             "labels",
             "labels",
@@ -32,7 +36,7 @@ public final class PoolFields {
 
     /** All fields, in the order in which an update applies them. */
     public static final List<ObjectField<Pool, ?>> ALL =
-            List.of(MONITOR, GUARDS, MIN_ELIGIBLE, FOLLOW, FORWARDING, LABELS);
+            List.of(MONITOR, GUARDS, MIN_ELIGIBLE, FOLLOW, FORWARDING, ON_FAILURE, LABELS);
 
     private PoolFields() {}
 }

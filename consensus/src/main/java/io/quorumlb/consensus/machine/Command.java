@@ -23,7 +23,9 @@ import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.consensus.pool.Evidence;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.HashAlgoVersion;
@@ -322,6 +324,7 @@ public sealed interface Command {
      *     follow their slots
      * @param remembered the connections of the handover that the switches already track
      * @param atMillis the time of the proposal, in milliseconds since 1970; 0 if unspecified
+     * @param retention the members whose connections are kept or released by exception from this generation on
      */
     @RecordBuilder
     record CommitGeneration(
@@ -337,7 +340,8 @@ public sealed interface Command {
             boolean monitorTried,
             long handoverFrom,
             Remembered remembered,
-            long atMillis)
+            long atMillis,
+            Retention retention)
             implements Command, CommandCommitGenerationBuilder.With {
         /** The member set that the table is built from. */
         public enum Basis {
@@ -356,6 +360,27 @@ public sealed interface Command {
         public CommitGeneration {
             effectiveWeights = Collections.unmodifiableSortedMap(new TreeMap<>(effectiveWeights));
             evidence = List.copyOf(evidence.subList(0, Math.min(evidence.size(), Evidence.COUNT_MAX)));
+        }
+
+        /** Returns the successor of a generation that has the same table, cause and handover. */
+        public static CommitGeneration repeating(PoolGeneration last, long revision, String reason) {
+            SortedMap<Integer, Integer> weights = new TreeMap<>();
+            last.members().forEach(member -> weights.put(member.id(), member.effectiveWeight()));
+            return new CommitGeneration(
+                    last.poolId(),
+                    last.number() + 1,
+                    revision,
+                    weights,
+                    last.expected(),
+                    reason,
+                    last.cause(),
+                    Basis.PREVIOUS,
+                    List.of(),
+                    false,
+                    last.handoverFrom(),
+                    last.remembered(),
+                    0,
+                    Retention.NONE);
         }
     }
 

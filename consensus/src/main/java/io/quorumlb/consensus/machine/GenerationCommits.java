@@ -8,6 +8,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
+import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.TableMember;
 import java.util.List;
@@ -120,6 +121,7 @@ final class GenerationCommits {
             HashAlgoVersion algorithm,
             int slots,
             List<TableMember> members) {
+        PoolSettings settings = settings(state, planned, commit.poolId());
         PoolGeneration generation = new PoolGeneration(
                 commit.poolId(),
                 commit.number(),
@@ -131,11 +133,15 @@ final class GenerationCommits {
                 commit.reason(),
                 commit.cause(),
                 commit.evidence(),
-                settings(state, planned, commit.poolId()),
+                settings,
                 // A handover cannot start at a future generation.
                 commit.handoverFrom() < 0 || commit.handoverFrom() >= commit.number() ? 0 : commit.handoverFrom(),
                 commit.remembered(),
-                commit.atMillis());
+                commit.atMillis(),
+                state.generation(pool.id())
+                        .map(PoolGeneration::retention)
+                        .orElse(Retention.NONE)
+                        .next(commit.retention(), members, settings));
         // A monitor that was set after the plan has not been tried.
         boolean sameMonitor = planned.pools().find(pool.id()).map(Pool::monitor).equals(Optional.of(pool.monitor()));
         ClusterState configured = pool.monitorUntried()

@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param follow the source of a linked pool's members; empty if the pool has its own
  * @param upgrade a requested algorithm or slot count that is not in use yet
  * @param forwarding the forwarding mode
+ * @param onFailure the effect of a failed health check on established connections
  * @param meta labels and the revision of the last change
  */
 @RecordBuilder
@@ -40,6 +41,7 @@ public record Pool(
         Optional<FollowedPool> follow,
         Optional<PoolUpgrade> upgrade,
         Forwarding forwarding,
+        OnFailure onFailure,
         ObjectMeta meta)
         implements ConfigObject, PoolBuilder.With {
     /** The maximum of {@link #minEligible}. */
@@ -70,6 +72,7 @@ public record Pool(
                 Optional.empty(),
                 Optional.empty(),
                 Forwarding.NAT,
+                OnFailure.RESET,
                 ObjectMeta.NONE);
     }
 

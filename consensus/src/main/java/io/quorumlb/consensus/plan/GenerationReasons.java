@@ -15,19 +15,28 @@ import java.util.Optional;
 final class GenerationReasons {
     private GenerationReasons() {}
 
-    static String of(ClusterState state, Optional<PoolGeneration> current, List<TableMember> next, PoolView view) {
+    static String of(
+            ClusterState state,
+            Optional<PoolGeneration> current,
+            List<TableMember> next,
+            PoolView view,
+            RetentionRules.Decision decision) {
         List<String> changes = new ArrayList<>();
         for (TableMember member : next) {
             Optional<TableMember> before = current.flatMap(generation -> generation.member(member.id()));
             Member configured = state.model().members().get(member.id());
             if (configured != null && !before.equals(Optional.of(member))) {
-                changes.add(change(state, configured, before, member, view));
+                boolean kept =
+                        decision.retention().kept().contains(member.id()) && !RetentionRules.isDrained(configured);
+                changes.add(
+                        change(state, configured, before, member, view) + (kept ? " with its connections kept" : ""));
             }
         }
         current.stream()
                 .flatMap(generation -> generation.members().stream())
                 .filter(before -> next.stream().noneMatch(member -> member.id() == before.id()))
                 .forEach(before -> changes.add(before.key() + " removed"));
+        changes.addAll(decision.reasons());
         return changes.isEmpty() ? "pool changed" : NameLists.join(changes);
     }
 

@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.TableMember;
 import java.util.ArrayList;
@@ -49,7 +50,11 @@ public final class Planner {
      * @param view the current health of its members
      */
     public static Plan plan(ClusterState state, Pool pool, PoolView view) {
-        return new Planner(state, pool, view).plan();
+        var planner = new Planner(state, pool, view);
+        Plan plan = planner.plan();
+        return plan instanceof Plan.Commit
+                ? plan
+                : planner.release(plan.holds()).orElse(plan);
     }
 
     /** Plans one pool as if an operator had overridden every guard. */
@@ -110,6 +115,22 @@ public final class Planner {
         }
         GenerationCause cause = overridden ? GenerationCause.OVERRIDE : cause(eligibility, true);
         return commit(eligibility, next, definition(next), cause, Basis.CONFIGURED, eligibility.holds());
+    }
+
+    /** Plans a generation with the same table, if members outside it must lose their connections. */
+    private Optional<Plan> release(List<Hold> holds) {
+        if (current.isEmpty() || tooSoon() || view.phase() == PoolView.Phase.SETTLING) {
+            return Optional.empty();
+        }
+        PoolGeneration last = current.get();
+        RetentionRules.Decision decision = RetentionRules.decide(state, pool, view, last.members());
+        if (decision.reasons().isEmpty()) {
+            return Optional.empty();
+        }
+        var command = Command.CommitGeneration.repeating(last, state.revision(), NameLists.join(decision.reasons()))
+                .withRetention(decision.retention());
+        return Optional.of(new Plan.Commit(
+                command, new TableChange(current, last.definition()).movement(), new TreeSet<>(), holds));
     }
 
     /** Holds back the configuration change, and applies health changes to the previous generation's members. */
@@ -260,13 +281,14 @@ public final class Planner {
         next.forEach(member -> weights.put(member.id(), member.effectiveWeight()));
         SortedSet<Integer> byHealth = byHealth(next);
         GenerationCause refinedCause = refineCause(cause, next, byHealth);
+        RetentionRules.Decision decision = RetentionRules.decide(state, pool, view, next);
         // A member that panic mode keeps in traffic also keeps its connections.
-        long handoverFrom = handoverFrom(change, byHealth);
+        long handoverFrom = handoverFrom(change, byHealth, decision.retention());
         byHealth.addAll(eligibility.panicked());
         boolean overridden = eligibility.overridden() || cause == GenerationCause.OVERRIDE;
         String reason = eligibility.monitorTried() && isCurrent(next)
                 ? "health monitor changed"
-                : GenerationReasons.of(state, current, next, view);
+                : GenerationReasons.of(state, current, next, view, decision);
         var command = new Command.CommitGeneration(
                 pool.id(),
                 number() + 1,
@@ -283,7 +305,8 @@ public final class Planner {
                 eligibility.monitorTried(),
                 handoverFrom,
                 Remembered.NOTHING,
-                0);
+                0,
+                decision.retention());
         return new Plan.Commit(command, change.movement(), byHealth, holds);
     }
 
@@ -291,7 +314,7 @@ public final class Planner {
      * Returns the generation at which the connection handover starts. A change that takes slots from live members
      * starts one.
      */
-    private long handoverFrom(TableChange change, SortedSet<Integer> byHealth) {
+    private long handoverFrom(TableChange change, SortedSet<Integer> byHealth, Retention retention) {
         boolean comparable = current.filter(
                         before -> before.slots() == change.after().slots())
                 .isPresent();
@@ -301,7 +324,9 @@ public final class Planner {
         if (current.get().handoverFrom() > 0) {
             return current.get().handoverFrom();
         }
-        return change.needlessMoves(byHealth) > 0 ? number() : 0;
+        SortedSet<Integer> failed = new TreeSet<>(byHealth);
+        failed.removeAll(retention.kept());
+        return change.needlessMoves(failed) > 0 ? number() : 0;
     }
 
     /**

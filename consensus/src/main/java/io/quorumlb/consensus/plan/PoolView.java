@@ -16,6 +16,8 @@ import java.util.TreeSet;
  * @param flapping the members that flap damping holds down
  * @param recentlyDown by ID, the effective weight of the members that verdicts took down within the guard's window
  * @param admitted the members that were already up when an operator enabled them after the current generation
+ * @param unreachable the members whose host is {@linkplain Verdicts#unreachable unreachable}
+ * @param deleted the deleted members that keep their connections and are still probed
  * @param phase the time-dependent restriction on planning
  */
 public record PoolView(
@@ -26,6 +28,8 @@ public record PoolView(
         SortedSet<Integer> flapping,
         SortedMap<Integer, Integer> recentlyDown,
         SortedSet<Integer> admitted,
+        SortedSet<Integer> unreachable,
+        SortedSet<Integer> deleted,
         Phase phase) {
     /** The time-dependent restriction on planning. */
     public enum Phase {
@@ -49,11 +53,23 @@ public record PoolView(
         flapping = Collections.unmodifiableSortedSet(new TreeSet<>(flapping));
         recentlyDown = Collections.unmodifiableSortedMap(new TreeMap<>(recentlyDown));
         admitted = Collections.unmodifiableSortedSet(new TreeSet<>(admitted));
+        unreachable = Collections.unmodifiableSortedSet(new TreeSet<>(unreachable));
+        deleted = Collections.unmodifiableSortedSet(new TreeSet<>(deleted));
     }
 
     /** Returns a copy with the given phase. */
     public PoolView withPhase(Phase other) {
-        return new PoolView(verdicts, disputed, newlyDisputed, lastSeenDown, flapping, recentlyDown, admitted, other);
+        return new PoolView(
+                verdicts,
+                disputed,
+                newlyDisputed,
+                lastSeenDown,
+                flapping,
+                recentlyDown,
+                admitted,
+                unreachable,
+                deleted,
+                other);
     }
 
     Verdict verdict(int member) {

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PreviousOwners;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.consensus.pool.TableCache;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.Movement;
@@ -66,7 +67,8 @@ public record UpgradePlan(
                 false,
                 begins ? current.number() : current.handoverFrom(),
                 Remembered.NOTHING,
-                0);
+                0,
+                Retention.NONE);
         List<PoolGeneration> next = new ArrayList<>(generations);
         next.add(new PoolGeneration(
                 current.poolId(),
@@ -82,7 +84,8 @@ public record UpgradePlan(
                 current.settings(),
                 command.handoverFrom(),
                 command.remembered(),
-                0));
+                0,
+                current.retention()));
         SortedMap<Integer, Integer> kept = new TreeMap<>();
         SortedMap<Integer, Integer> broken = new TreeMap<>();
         SlotTable keepers = connectionOwners(generations).spread(resolution);

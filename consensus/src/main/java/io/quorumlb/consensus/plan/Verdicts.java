@@ -92,6 +92,18 @@ public final class Verdicts {
         return down >= majority ? new Verdict.Down(down) : new Verdict.Undecided();
     }
 
+    /** Returns true if a majority finds the member's host unreachable and no voter sees the member up. */
+    public static boolean unreachable(List<Observation> fresh, SortedSet<NodeId> voters) {
+        int silent = 0;
+        for (Observation vote : fresh) {
+            if (vote.health() == Health.UP) {
+                return false;
+            }
+            silent += vote.hostUnreachable() ? 1 : 0;
+        }
+        return silent > voters.size() / 2;
+    }
+
     /** Returns true if a majority sees the member down and a voter sees it up. */
     public static boolean disputed(List<Observation> fresh, Verdict verdict) {
         return verdict instanceof Verdict.Down && fresh.stream().anyMatch(vote -> vote.health() == Health.UP);

@@ -16,14 +16,21 @@ import java.time.Duration;
  * @param age the time since the last underlying probe, summed over the observer, the transit and this node
  * @param detail the readable probe result that caused the current health or suspicion, for example {@code 200 in 2 ms}
  *     or {@code timeout after 500 ms}
+ * @param hostUnreachable true if the member is down and its host has stopped responding to anything
  */
 public record Observation(
-        NodeId observer, int memberId, Health health, Suspicion suspicion, Duration age, String detail) {
+        NodeId observer,
+        int memberId,
+        Health health,
+        Suspicion suspicion,
+        Duration age,
+        String detail,
+        boolean hostUnreachable) {
     /** The detail prefix of an observation that is based only on the absence of a response. */
     public static final String WEAK = "weak: ";
 
     /** Returns a copy with the given age. */
     public Observation withAge(Duration other) {
-        return new Observation(observer, memberId, health, suspicion, other, detail);
+        return new Observation(observer, memberId, health, suspicion, other, detail, hostUnreachable);
     }
 }

@@ -28,6 +28,7 @@ import java.util.Optional;
  *     follow their slots
  * @param remembered the connections of the handover that the switches already track
  * @param committedMillis the time of the leader's proposal, in milliseconds since 1970; 0 if unspecified
+ * @param retention the members whose connections are kept or released by exception
  */
 @RecordBuilder
 public record PoolGeneration(
@@ -44,7 +45,8 @@ public record PoolGeneration(
         PoolSettings settings,
         long handoverFrom,
         Remembered remembered,
-        long committedMillis)
+        long committedMillis,
+        Retention retention)
         implements PoolGenerationBuilder.With {
     /** Sorts the members. */
     public PoolGeneration {
@@ -59,7 +61,22 @@ public record PoolGeneration(
         return before.handoverFrom > 0
                 && before.cause == cause
                 && before.members.equals(members)
-                && (remembered != Remembered.NOTHING || handoverFrom == 0);
+                && (remembered != Remembered.NOTHING
+                        || handoverFrom == 0
+                        || !before.retention.released().containsAll(retention.released()));
+    }
+
+    /** Returns true if the member receives traffic. */
+    public boolean serves(int id) {
+        return member(id).filter(found -> found.effectiveWeight() > 0).isPresent();
+    }
+
+    /**
+     * Returns true if a member keeps its connections. For deleted members, see {@link PreviousOwners#deleted}.
+     */
+    public boolean keepsConnections(int id) {
+        boolean draining = settings.isDrained(id) || retention.kept().contains(id);
+        return (draining && !retention.released().contains(id)) || serves(id);
     }
 
     /** Returns the inputs that determine the table. */

@@ -25,4 +25,18 @@ public record PoolSettings(SortedMap<Integer, MemberSettings> members) {
     public PoolSettings {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
     }
+
+    /** Returns true if the member was retired or absent. */
+    boolean isDeleted(int member) {
+        MemberSettings configured = members.get(member);
+        return configured == null || configured.admin() == AdminState.RETIRED;
+    }
+
+    /** Returns true if an operator had taken the member out of traffic without deleting it. */
+    boolean isDrained(int member) {
+        MemberSettings configured = members.get(member);
+        return configured != null
+                && configured.admin() != AdminState.RETIRED
+                && (configured.admin() != AdminState.ENABLED || configured.weight() == 0 || configured.ceiling() == 0);
+    }
 }

@@ -1,6 +1,5 @@
 package io.quorumlb.consensus.pool;
 
-import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
 import java.util.Collections;
@@ -69,16 +68,22 @@ public record PreviousOwners(
 
         void next(PoolGeneration next) {
             // A member that was re-created at the same address and receives traffic no longer counts as deleted.
-            deleted.keySet().removeIf(member -> serves(next, member));
+            deleted.keySet().removeIf(next::serves);
             before.stream()
                     .flatMap(earlier -> earlier.eligible().stream())
-                    .filter(member -> isDeleted(next, member.id()))
+                    .filter(member ->
+                            !next.serves(member.id()) && next.settings().isDeleted(member.id()))
                     .forEach(member -> deleted.put(member.id(), member));
+            deleted.keySet().removeAll(next.retention().released());
             next.members().forEach(member -> known.add(member.id()));
             lost = known.stream()
-                    .filter(member -> !deleted.containsKey(member) && !keeps(next, member))
+                    .filter(member -> !deleted.containsKey(member) && !next.keepsConnections(member))
                     .collect(Collectors.toCollection(TreeSet::new));
-            before.ifPresent(earlier -> advance(spread(earlier), spread(next), next.remembered()));
+            if (next.eligible().isEmpty() && !next.retention().kept().isEmpty()) {
+                before.ifPresent(earlier -> suspend(spread(earlier)));
+            } else {
+                before.ifPresent(earlier -> advance(spread(earlier), spread(next), next.remembered()));
+            }
             join(next.build());
             before = Optional.of(next);
         }
@@ -105,7 +110,22 @@ public record PreviousOwners(
             }
         }
 
+        /**
+         * Carries the previous owners through a generation in which all members fail their check, so that their
+         * connections continue when the pool recovers.
+         */
+        private void suspend(SlotTable before) {
+            for (int slot = 0; slot < previousOwners.length; slot++) {
+                if (previousOwners[slot] == SlotTable.NO_OWNER || lost.contains(previousOwners[slot])) {
+                    previousOwners[slot] = lost.contains(before.owner(slot)) ? SlotTable.NO_OWNER : before.owner(slot);
+                }
+            }
+        }
+
         Optional<SlotTable> table() {
+            if (last.eligible().isEmpty()) {
+                return Optional.empty();
+            }
             SortedMap<Integer, Integer> bySlot = new TreeMap<>();
             for (int slot = 0; slot < last.slots(); slot++) {
                 if (previousOwners[slot] != SlotTable.NO_OWNER) {
@@ -149,26 +169,5 @@ public record PreviousOwners(
                     .orElseThrow()
                     .getKey();
         }
-    }
-
-    private static boolean isDeleted(PoolGeneration generation, int member) {
-        PoolSettings.MemberSettings configured = generation.settings().members().get(member);
-        return !serves(generation, member) && (configured == null || configured.admin() == AdminState.RETIRED);
-    }
-
-    /** Returns true if a member keeps its connections: it receives traffic, or an operator took it out of traffic. */
-    private static boolean keeps(PoolGeneration generation, int member) {
-        PoolSettings.MemberSettings configured = generation.settings().members().get(member);
-        boolean draining = configured != null
-                && configured.admin() != AdminState.RETIRED
-                && (configured.admin() != AdminState.ENABLED || configured.weight() == 0 || configured.ceiling() == 0);
-        return draining || serves(generation, member);
-    }
-
-    private static boolean serves(PoolGeneration generation, int member) {
-        return generation
-                .member(member)
-                .filter(found -> found.effectiveWeight() > 0)
-                .isPresent();
     }
 }

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.proto.v1.AssignGateways;
 import io.quorumlb.proto.v1.Batch;
 import io.quorumlb.proto.v1.CommitGeneration;
@@ -330,7 +331,9 @@ public final class EntryCodec {
                 .setMonitorTried(commit.monitorTried())
                 .setHandoverFrom(commit.handoverFrom())
                 .setRemembered(WireEnums.REMEMBERED.toWire(commit.remembered()))
-                .setAtMillis(commit.atMillis());
+                .setAtMillis(commit.atMillis())
+                .addAllKeptMembers(commit.retention().kept())
+                .addAllReleasedMembers(commit.retention().released());
         commit.evidence().forEach(evidence -> message.addEvidence(GuardCodec.toWire(evidence)));
         return message.build();
     }
@@ -350,7 +353,8 @@ public final class EntryCodec {
                 message.getMonitorTried(),
                 message.getHandoverFrom(),
                 WireEnums.REMEMBERED.fromWire("commit_generation.remembered", message.getRemembered()),
-                message.getAtMillis());
+                message.getAtMillis(),
+                Retention.of(message.getKeptMembersList(), message.getReleasedMembersList()));
     }
 
     /** Rejects unknown fields. Ignoring a field from a newer version would make this node compute a different state. */

@@ -44,6 +44,10 @@ public final class PoolCodec {
                             message -> WireEnums.FORWARDING.fromWire("pool.forwarding", message.getForwarding()),
                             (message, mode) -> message.setForwarding(WireEnums.FORWARDING.toWire(mode))),
                     new Binding<>(
+                            PoolFields.ON_FAILURE,
+                            message -> WireEnums.ON_FAILURE.fromWire("pool.on_failure", message.getOnFailure()),
+                            (message, action) -> message.setOnFailure(WireEnums.ON_FAILURE.toWire(action))),
+                    new Binding<>(
                             PoolFields.LABELS,
                             message -> ModelCodec.labels("pool.labels", message.getLabelsMap()),
                             (message, labels) -> message.putAllLabels(labels.values()))));

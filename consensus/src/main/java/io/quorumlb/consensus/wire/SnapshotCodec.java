@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.SlotHashing;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
+import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.proto.v1.ClusterSnapshot;
@@ -204,7 +205,9 @@ public final class SnapshotCodec {
                 .setCause(WireEnums.GENERATION_CAUSE.toWire(generation.cause()))
                 .setHandoverFrom(generation.handoverFrom())
                 .setRemembered(WireEnums.REMEMBERED.toWire(generation.remembered()))
-                .setCommittedMillis(generation.committedMillis());
+                .setCommittedMillis(generation.committedMillis())
+                .addAllKeptMembers(generation.retention().kept())
+                .addAllReleasedMembers(generation.retention().released());
         generation.evidence().forEach(evidence -> message.addEvidence(GuardCodec.toWire(evidence)));
         generation
                 .members()
@@ -238,6 +241,7 @@ public final class SnapshotCodec {
                 PoolSettings.NONE,
                 WireField.number("snapshot.generations.handover_from", message.getHandoverFrom()),
                 WireEnums.REMEMBERED.fromWire("snapshot.generations.remembered", message.getRemembered()),
-                message.getCommittedMillis());
+                message.getCommittedMillis(),
+                Retention.of(message.getKeptMembersList(), message.getReleasedMembersList()));
     }
 }

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.consensus.monitor.HttpMethod;
@@ -73,6 +74,13 @@ public final class WireEnums {
             io.quorumlb.proto.v1.Forwarding.class,
             Forwarding.NAT,
             "FORWARDING_NAT, FORWARDING_SOURCE_NAT or FORWARDING_DIRECT");
+
+    /** The wire mapping of {@link OnFailure}. */
+    public static final WireEnum<OnFailure, io.quorumlb.proto.v1.OnFailure> ON_FAILURE = WireEnum.withOmitted(
+            OnFailure.class,
+            io.quorumlb.proto.v1.OnFailure.class,
+            OnFailure.RESET,
+            "ON_FAILURE_RESET or ON_FAILURE_DRAIN");
 
     static final WireEnum<ProbeAddress, io.quorumlb.proto.v1.ProbeAddress> PROBE_ADDRESS = WireEnum.withOmitted(
             ProbeAddress.class,

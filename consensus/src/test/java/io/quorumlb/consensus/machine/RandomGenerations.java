@@ -7,6 +7,7 @@ import io.quorumlb.consensus.pool.Evidence;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotTable;
@@ -46,7 +47,11 @@ final class RandomGenerations {
                 state.featureLevel() > 0 && state.generationNumber(pool) % 2 == 1,
                 state.featureLevel() > 0 ? state.generationNumber(pool) % 3 : 0,
                 state.featureLevel() > 0 ? remembered(state.generationNumber(pool)) : Remembered.NOTHING,
-                state.featureLevel() > 0 ? state.generationNumber(pool) : 0);
+                state.featureLevel() > 0 ? state.generationNumber(pool) : 0,
+                state.featureLevel() > 1
+                        ? Retention.of(
+                                weights.keySet(), weights.headMap(pool + 2).keySet())
+                        : Retention.NONE);
     }
 
     private Basis footing(ClusterState state, int pool) {

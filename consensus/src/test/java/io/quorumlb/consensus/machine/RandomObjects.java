@@ -11,6 +11,7 @@ import io.quorumlb.consensus.model.LoadBalancer.State;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectMeta;
+import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.model.PoolGuards.Flapping;
@@ -144,6 +145,7 @@ final class RandomObjects {
                                 probed))
                 .with()
                 .forwarding(forwarding)
+                .onFailure(forwarding == Forwarding.DIRECT ? OnFailure.DRAIN : OnFailure.RESET)
                 .guards(guards())
                 .minEligible(random.nextInt(1, 4))
                 .follow(labelling.nextInt(4) == 0 ? Optional.of(followed()) : Optional.empty())

@@ -17,6 +17,7 @@ import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
@@ -307,7 +308,8 @@ class StateMachineTest {
                                 PoolSettings.NONE,
                                 0,
                                 Remembered.NOTHING,
-                                0)
+                                0,
+                                Retention.NONE)
                         .withSettings(new PoolSettings(new TreeMap<>(Map.of(
                                 1, new PoolSettings.MemberSettings(1, AdminState.ENABLED, 1),
                                 2, new PoolSettings.MemberSettings(1, AdminState.ENABLED, 1))))),

@@ -44,6 +44,8 @@ final class PoolFixture {
     final SortedSet<Integer> flapping = new TreeSet<>();
     final SortedMap<Integer, Integer> recentlyDown = new TreeMap<>();
     final SortedSet<Integer> letIn = new TreeSet<>();
+    final SortedSet<Integer> unreachable = new TreeSet<>();
+    final SortedSet<Integer> deleted = new TreeSet<>();
     PoolView.Phase moment = PoolView.Phase.FREE;
 
     /** Makes the pool with members of weight 1, all up. */
@@ -109,7 +111,8 @@ final class PoolFixture {
     }
 
     PoolView view() {
-        return new PoolView(verdicts, disputed, young, lastSeenDown, flapping, recentlyDown, letIn, moment);
+        return new PoolView(
+                verdicts, disputed, young, lastSeenDown, flapping, recentlyDown, letIn, unreachable, deleted, moment);
     }
 
     Plan plan() {

@@ -1,6 +1,8 @@
 package io.quorumlb.consensus.plan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.NodeId;
@@ -38,11 +40,20 @@ class VerdictsTest {
     }
 
     private static Observation seen(int node, Health health, Duration age) {
-        return new Observation(new NodeId("n" + node), 1, health, Suspicion.NONE, age, "");
+        return new Observation(new NodeId("n" + node), 1, health, Suspicion.NONE, age, "", false);
     }
 
     private static Verdict ofThree(Observation... observations) {
         return Verdicts.decide(List.of(observations), nodes(3), EVERY_SECOND);
+    }
+
+    @Test
+    void unreachableNeedsAMajorityOfAllVotersAndNoneThatSeesTheMemberUp() {
+        var one = new Observation(new NodeId("n1"), 1, Health.DOWN, Suspicion.NONE, NOW, "", true);
+        var two = new Observation(new NodeId("n2"), 1, Health.DOWN, Suspicion.NONE, NOW, "", true);
+        assertTrue(Verdicts.unreachable(List.of(one, two, seen(3, Health.DOWN, NOW)), nodes(3)));
+        assertFalse(Verdicts.unreachable(List.of(one, two, seen(3, Health.UP, NOW)), nodes(3)));
+        assertFalse(Verdicts.unreachable(List.of(one, two), nodes(4)));
     }
 
     @Test

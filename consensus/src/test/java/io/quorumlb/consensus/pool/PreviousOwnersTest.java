@@ -73,7 +73,8 @@ class PreviousOwnersTest {
                 new PoolSettings(settings),
                 handoverFrom,
                 remembered,
-                0));
+                0,
+                Retention.NONE));
         return built;
     }
 

@@ -86,6 +86,10 @@ public final class MembersView implements View<ListMembersResponse> {
         if (!status.getHeldDown().isEmpty()) {
             table.note("%s: held down: %s".formatted(name, status.getHeldDown()), Cell.Tone.WARNING);
         }
+        if (status.getKeepsConnections()) {
+            table.note(
+                    "%s: gets no new connections, but keeps its established ones".formatted(name), Cell.Tone.WARNING);
+        }
         String failing = status.getObservationsList().stream()
                 .filter(observation -> !isUp(observation))
                 .map(MembersView::observation)

@@ -4,6 +4,7 @@ import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.GuardOptions;
 import io.quorumlb.lbctl.option.MonitorOptions;
 import io.quorumlb.lbctl.output.ForwardingText;
+import io.quorumlb.lbctl.output.OnFailureText;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.Pool;
@@ -22,6 +23,12 @@ final class PoolOptions {
             paramLabel = ForwardingText.VALUES,
             description = ForwardingText.HELP + " A change breaks established connections. Default: nat.")
     private Optional<String> forwarding = Optional.empty();
+
+    @Option(
+            names = "--on-failure",
+            paramLabel = OnFailureText.VALUES,
+            description = OnFailureText.HELP + " Default: reset.")
+    private Optional<String> onFailure = Optional.empty();
 
     @Option(
             names = "--min-eligible",
@@ -58,6 +65,7 @@ final class PoolOptions {
      */
     void applyTo(Pool.Builder desired) {
         forwarding.map(ForwardingText::parse).ifPresent(desired::setForwarding);
+        onFailure.map(OnFailureText::parse).ifPresent(desired::setOnFailure);
         minEligible.ifPresent(desired::setMinEligible);
         desired.setMonitor(desired.hasMonitor() ? monitor.applyTo(desired.getMonitor()) : monitor.newMonitor());
         if (!guards.guards().equals(PoolGuards.getDefaultInstance())) {

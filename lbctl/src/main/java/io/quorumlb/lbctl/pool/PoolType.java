@@ -8,6 +8,7 @@ import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.output.MonitorText;
 import io.quorumlb.lbctl.output.ObjectTable;
+import io.quorumlb.lbctl.output.OnFailureText;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
@@ -17,6 +18,7 @@ import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ListPoolsRequest;
 import io.quorumlb.proto.v1.ListPoolsResponse;
 import io.quorumlb.proto.v1.MonitorType;
+import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.UpdatePoolRequest;
 import java.util.List;
@@ -61,9 +63,14 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
 
     @Override
     protected Pool withDefaults(Pool pool) {
-        return ForwardingText.isNat(pool.getForwardingValue())
-                ? pool.toBuilder().setForwarding(Forwarding.FORWARDING_NAT).build()
-                : pool;
+        Pool.Builder shown = pool.toBuilder();
+        if (ForwardingText.isNat(pool.getForwardingValue())) {
+            shown.setForwarding(Forwarding.FORWARDING_NAT);
+        }
+        if (pool.getOnFailure() == OnFailure.ON_FAILURE_UNSPECIFIED) {
+            shown.setOnFailure(OnFailure.ON_FAILURE_RESET);
+        }
+        return shown.build();
     }
 
     @Override
@@ -82,7 +89,8 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
                 ">FALL",
                 ">MIN-ELIGIBLE",
                 "FOLLOWS",
-                "FORWARDING");
+                "FORWARDING",
+                "ON-FAILURE");
         objects.forEach(pool -> {
             HealthMonitor monitor = pool.getMonitor();
             table.row(
@@ -105,12 +113,20 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
                             pool.getFollow().isEmpty()
                                     ? ""
                                     : "%s on port %d".formatted(pool.getFollow(), pool.getPort())),
-                    Cell.of(ForwardingText.name(pool.getForwardingValue())));
+                    Cell.of(ForwardingText.name(pool.getForwardingValue())),
+                    Cell.of(OnFailureText.name(pool.getOnFailureValue())));
         });
         // Show the mode in place of the algorithm once it tells pools apart.
         boolean natOnly = objects.stream().allMatch(pool -> ForwardingText.isNat(pool.getForwardingValue()));
         return table.table()
-                .wideOnly("TIMEOUT", "FAST", "RISE", "FALL", "MIN-ELIGIBLE", natOnly ? "FORWARDING" : "ALGORITHM")
+                .wideOnly(
+                        "TIMEOUT",
+                        "FAST",
+                        "RISE",
+                        "FALL",
+                        "MIN-ELIGIBLE",
+                        "ON-FAILURE",
+                        natOnly ? "FORWARDING" : "ALGORITHM")
                 .truncate("PROBE");
     }
 }

@@ -12,6 +12,7 @@ import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.output.ListenerText;
+import io.quorumlb.lbctl.output.OnFailureText;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -82,6 +83,12 @@ public final class ServiceCreate implements SessionCommand {
     private String forwarding = "source-nat";
 
     @Option(
+            names = "--on-failure",
+            paramLabel = OnFailureText.VALUES,
+            description = OnFailureText.HELP + " Default: drain for TCP, otherwise reset.")
+    private Optional<String> onFailure = Optional.empty();
+
+    @Option(
             names = "--segment",
             paramLabel = "SEGMENT",
             description = "Segment of all members. Default: the segment that contains each member, or else the one"
@@ -138,6 +145,8 @@ public final class ServiceCreate implements SessionCommand {
                 .addPools(Pool.newBuilder()
                         .setName(name)
                         .setForwarding(ForwardingText.parse(forwarding))
+                        .setOnFailure(OnFailureText.parse(
+                                onFailure.orElse(listener.getProtocol() == Protocol.PROTOCOL_TCP ? "drain" : "reset")))
                         .setMonitor(check)
                         .putAllLabels(labels.labels()));
         SegmentFinder segments = SegmentFinder.read(session);

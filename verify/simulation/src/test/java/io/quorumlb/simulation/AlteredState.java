@@ -9,6 +9,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.TableMember;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,6 +51,16 @@ final class AlteredState {
                 state,
                 (_, generations) -> generations.stream()
                         .map(old -> old.withHandoverFrom(0).withRemembered(Remembered.NOTHING))
+                        .toList());
+    }
+
+    /** Returns the state as if no failed member kept its connections. */
+    static ClusterState withoutKeptMembers(ClusterState state) {
+        return withHistory(
+                state,
+                (_, generations) -> generations.stream()
+                        .map(old -> old.withRetention(
+                                Retention.of(List.of(), old.retention().released())))
                         .toList());
     }
 
@@ -100,6 +111,7 @@ final class AlteredState {
                 command.monitorTried(),
                 command.handoverFrom(),
                 command.remembered(),
-                0);
+                0,
+                command.retention());
     }
 }

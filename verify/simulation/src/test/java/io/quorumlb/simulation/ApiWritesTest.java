@@ -63,7 +63,11 @@ class ApiWritesTest {
         requireInvariants(worlds(1, 1).map(settings -> settings.on(NetworkPlan.DEDICATED_NAT)), (world, operators) -> {
             var clients = new ApiClients(world, operators, succeeded::add);
             var pool = new RequestObjects(world, new SeededRandom(1))
-                    .pool("empty").toBuilder().clearFollow().clearPort().clearForwarding();
+                    .pool("empty").toBuilder()
+                            .clearFollow()
+                            .clearPort()
+                            .clearForwarding()
+                            .clearOnFailure();
             Message create = CreateListenerRequest.newBuilder()
                     .setListener(io.quorumlb.proto.v1.Listener.newBuilder()
                             .setName("again")

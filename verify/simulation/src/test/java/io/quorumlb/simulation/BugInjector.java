@@ -13,6 +13,7 @@ import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.gossip.state.Heartbeat;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordVersion;
+import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.flow.Action;
@@ -79,10 +80,23 @@ final class BugInjector {
             case GATEWAYS_STAY_AT_HOME -> altered(events, AlteredState::withGatewaysAtHome);
             case TAKES_VIPS_WITHOUT_QUORUM -> VipBugs.takeOverWithoutLeader(node, events);
             case CONNECTIONS_GO_WITH_SLOTS -> altered(events, AlteredState::withoutHandovers);
+            case FAILED_CHECK_IS_DEATH ->
+                events.stream()
+                        .filter(event -> !(event instanceof NodeEvent.NeighbourUpdates))
+                        .map(BugInjector::silent)
+                        .toList();
+            case IGNORES_RETENTION -> altered(events, AlteredState::withoutKeptMembers);
             case BUILDS_ANOTHER_COMING_TABLE ->
                 node.id.equals(world.nodes().getLast().id) ? altered(events, AlteredState::withAnotherUpgrade) : events;
             default -> events;
         };
+    }
+
+    /** Returns a failed probe as if the host had not responded; any other event as it is. */
+    private static NodeEvent silent(NodeEvent event) {
+        return event instanceof NodeEvent.ProbeFinished(int member, long number, var result) && !result.success()
+                ? new NodeEvent.ProbeFinished(member, number, new ProbeResult(false, result.detail(), false))
+                : event;
     }
 
     /** Returns the events as if the log had led to another state. */

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.EmptyPolicy;
@@ -99,6 +100,16 @@ final class ConvergenceCheck {
             int wanted = latest.acceptsTraffic(member) && !dead.contains(member.name()) ? member.ceiling() : 0;
             if (effective != wanted) {
                 wrong.add("%s has effective weight %d, expected %d".formatted(member.name(), effective, wanted));
+            }
+            if (dead.contains(member.name())) {
+                int host = SimTopology.host(member.key().ipv4().orElseThrow());
+                boolean keeps = world.settings.onFailure() == OnFailure.DRAIN
+                        && world.hosts.responds(among.getFirst().id, host, world.settings.monitor());
+                if (generation
+                        .filter(current -> current.keepsConnections(member.id()) == keeps)
+                        .isEmpty()) {
+                    wrong.add("%s should %s its connections".formatted(member.name(), keeps ? "keep" : "have lost"));
+                }
             }
         }
         return wrong;

@@ -247,7 +247,7 @@ final class FaultGenerator {
         return host(
                 "hosts %s are frozen".formatted(frozen),
                 (_, host, monitor) ->
-                        frozen.contains(host) ? Optional.of(MemberHosts.timeout(monitor)) : Optional.empty());
+                        frozen.contains(host) ? Optional.of(MemberHosts.hung(monitor)) : Optional.empty());
     }
 
     private Fault flappingHost() {
@@ -272,8 +272,8 @@ final class FaultGenerator {
                     monitor.timeout().multipliedBy(dice.between(80, most)).dividedBy(100);
             return Optional.of(
                     latency.compareTo(monitor.timeout()) >= 0
-                            ? MemberHosts.timeout(monitor)
-                            : new MemberHosts.Answer(latency, true, "200, slow"));
+                            ? MemberHosts.hung(monitor)
+                            : new MemberHosts.Answer(latency, true, "200, slow", true));
         });
     }
 

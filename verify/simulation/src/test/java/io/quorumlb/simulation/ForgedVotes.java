@@ -67,7 +67,13 @@ final class ForgedVotes {
         for (Observation seen : new Observations(node.state(), node.now()).all()) {
             if (seen.observer().equals(node.id)) {
                 var vote = new Observation(
-                        owner, seen.memberId(), seen.health(), seen.suspicion(), Duration.ZERO, "forged");
+                        owner,
+                        seen.memberId(),
+                        seen.health(),
+                        seen.suspicion(),
+                        Duration.ZERO,
+                        "forged",
+                        seen.hostUnreachable());
                 entries.add(new RecordEntry(
                         new EntryKey(EntryKey.MEMBER, seen.memberId()),
                         beat.version() + entries.size() + 1,

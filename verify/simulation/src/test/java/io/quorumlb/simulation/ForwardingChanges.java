@@ -4,6 +4,7 @@ import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
 import java.util.List;
@@ -13,18 +14,24 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Draws the operators' changes of the forwarding mode, the source addresses and the connection rate. */
+/** Draws the operators' changes of the forwarding mode, the source addresses, the connection rate and {@link OnFailure}. */
 final class ForwardingChanges {
     private final World world;
     private final SeededRandom dice;
+    private final SeededRandom failures;
 
     ForwardingChanges(World world, SeededRandom dice) {
         this.world = world;
         this.dice = dice;
+        this.failures = new SeededRandom(world.settings.seed()).fork("on failure changes");
     }
 
     /** Returns a change, or empty if the operator writes something else this time. */
     Optional<Command> next() {
+        if (world.settings.old() == 0 && failures.percent(5)) {
+            return Optional.of(new Command.UpdatePool(
+                    SimTopology.POOL, PoolFields.ON_FAILURE.to(failures.pick(List.of(OnFailure.values())))));
+        }
         NetworkPlan plan = world.settings.network();
         if (plan.equals(NetworkPlan.DEDICATED_NAT) || dice.percent(55)) {
             return Optional.empty();

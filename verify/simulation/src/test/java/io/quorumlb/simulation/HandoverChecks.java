@@ -12,7 +12,9 @@ import io.quorumlb.ovs.flow.Flow;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Checks that a flow change moves no existing connection, except those of failed members. */
@@ -101,7 +103,10 @@ final class HandoverChecks {
                     // Several slots became one, which remembers one member.
                     || next.slots() < before.slots()
                     || next.eligible().isEmpty()
-                    || (!serves(next, member) && (wasDown(next, member) || !(deleted || isAsked(next, member))));
+                    || isAmong(next.retention().released(), pool, begun, to, member)
+                    || (!serves(next, member)
+                            && !isAmong(next.retention().kept(), pool, number, number, member)
+                            && (wasDown(next, member) || !(deleted || isAsked(next, member))));
             if (number > from && mayMove) {
                 return true;
             }
@@ -143,6 +148,14 @@ final class HandoverChecks {
         return generation.members().stream()
                 .filter(known -> known.key().address().equals(member.address())
                         && known.key().port() == member.port());
+    }
+
+    /** Returns true if the member had one of the IDs in one of the generations. A deleted one is absent from the later ones. */
+    private boolean isAmong(SortedSet<Integer> ids, int pool, long first, long last, PacketCorpus.Destination member) {
+        return LongStream.rangeClosed(first, last)
+                .boxed()
+                .flatMap(number -> at(generation(pool, number), member))
+                .anyMatch(known -> ids.contains(known.id()));
     }
 
     private static boolean serves(PoolGeneration generation, PacketCorpus.Destination member) {

@@ -38,6 +38,8 @@ enum Invariant {
     UNMOVED_SLOTS_KEEP_THEIR_MEMBER,
     /** A connection that predates a planned change stays with its member. */
     OLDER_CONNECTIONS_STAY,
+    /** A drained or deleted member, or a failed one in a pool that drains those, loses its connections only with its host. */
+    RELEASED_ONLY_WHEN_UNREACHABLE,
     /**
      * After a start or pause, a node changes its switch only from a state at least as new as the Raft log was at that
      * time.

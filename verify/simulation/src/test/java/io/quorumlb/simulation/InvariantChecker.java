@@ -38,6 +38,7 @@ final class InvariantChecker {
     final VipChecks vips;
     private final GatewayChecks gateways;
     private final VerdictChecks verdicts;
+    private final RetentionChecks retention;
     private final UpgradeChecks upgrades = new UpgradeChecks();
     private final World world;
     private final Deque<Committed> generationsAt = new ArrayDeque<>();
@@ -53,6 +54,7 @@ final class InvariantChecker {
         this.vips = new VipChecks(world);
         this.gateways = new GatewayChecks(canon);
         this.verdicts = new VerdictChecks(world, book);
+        this.retention = new RetentionChecks(world, verdicts.oldest());
     }
 
     /** The site is configured and has converged for the first time. */
@@ -209,6 +211,9 @@ final class InvariantChecker {
         for (NodeEvent event : events) {
             if (event instanceof NodeEvent.ProbeFinished(int member, long number, var result)) {
                 book.ended(node, member, number, result.success());
+                if (!result.hostResponded()) {
+                    retention.onSilence(node, member);
+                }
             }
         }
         book.settle(node);
@@ -219,6 +224,7 @@ final class InvariantChecker {
             book.started(node, target.memberId(), target.number());
         } else if (effect instanceof NodeEffect.Propose(Command.CommitGeneration command)) {
             verdicts.proposed(node, command);
+            retention.proposed(node, command);
             upgrades.proposed(node, command);
         } else if (effect instanceof NodeEffect.ChangeSwitch(var delta)) {
             switches.changeWanted(node, delta);

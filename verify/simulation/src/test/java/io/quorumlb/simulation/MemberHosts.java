@@ -16,8 +16,9 @@ final class MemberHosts {
      * @param after when it ends
      * @param success whether the host answers as it should, in time
      * @param detail for people
+     * @param hostResponded false if no packet of the host reaches the node
      */
-    record Answer(Duration after, boolean success, String detail) {}
+    record Answer(Duration after, boolean success, String detail, boolean hostResponded) {}
 
     /** What is wrong with some hosts for some nodes. */
     @FunctionalInterface
@@ -49,15 +50,27 @@ final class MemberHosts {
                 return answer.get();
             }
         }
-        return new Answer(dice.millis(1, 5), true, "200");
+        return new Answer(dice.millis(1, 5), true, "200", true);
     }
 
     static Answer timeout(HealthMonitor monitor) {
-        return new Answer(monitor.timeout(), false, "no answer in time");
+        return new Answer(monitor.timeout(), false, "no answer in time", false);
+    }
+
+    /** The host accepts the connection, but its server does not respond in time. */
+    static Answer hung(HealthMonitor monitor) {
+        return new Answer(monitor.timeout(), false, "no answer in time", true);
+    }
+
+    /** Returns true if any packet of the host, such as an ARP reply, reaches the node now. */
+    boolean responds(NodeId from, int host, HealthMonitor monitor) {
+        return troubles.stream()
+                .flatMap(trouble -> trouble.spoils(from, host, monitor).stream())
+                .allMatch(Answer::hostResponded);
     }
 
     static Answer refused() {
-        return new Answer(Duration.ofMillis(1), false, "connection refused");
+        return new Answer(Duration.ofMillis(1), false, "connection refused", true);
     }
 
     MacAddress mac(int host) {

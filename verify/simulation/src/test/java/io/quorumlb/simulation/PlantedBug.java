@@ -36,6 +36,10 @@ enum PlantedBug {
     TAKES_VIPS_WITHOUT_QUORUM,
     /** A node ignores handovers. */
     CONNECTIONS_GO_WITH_SLOTS,
+    /** Every failed health check counts as a host that does not respond. */
+    FAILED_CHECK_IS_DEATH,
+    /** The switches release the connections that a generation keeps for a failed member. */
+    IGNORES_RETENTION,
     /** One node builds a different table than the others for a pool upgrade. */
     BUILDS_ANOTHER_COMING_TABLE,
     /** An unknown outcome is reported as success. */

@@ -1,5 +1,6 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.wire.GuardCodec;
 import io.quorumlb.consensus.wire.MonitorCodec;
 import io.quorumlb.consensus.wire.WireEnums;
@@ -85,6 +86,7 @@ final class RequestObjects {
                 .setGuards(guards())
                 .setMinEligible(1 + dice.below(2))
                 .setForwarding(WireEnums.FORWARDING.toWire(forwarding(name)))
+                .setOnFailure(WireEnums.ON_FAILURE.toWire(dice.pick(List.of(OnFailure.values()))))
                 .putAllLabels(labels());
         if (dice.percent(20)) {
             pool.setFollow(dice.percent(50) ? SimTopology.POOL : dice.pick(POOLS))

@@ -31,6 +31,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Performs the core's effects in the simulated world. It is the only class that knows every event and effect. */
 final class SimEffectPerformer {
@@ -154,7 +155,9 @@ final class SimEffectPerformer {
         later(
                 found.after(),
                 new NodeEvent.ProbeFinished(
-                        target.memberId(), target.number(), new ProbeResult(found.success(), found.detail())));
+                        target.memberId(),
+                        target.number(),
+                        new ProbeResult(found.success(), found.detail(), found.hostResponded())));
     }
 
     /** Stations answer at once, if the switch lets the question and the answer through. */
@@ -163,6 +166,7 @@ final class SimEffectPerformer {
         for (NeighbourRequest question : questions) {
             Optional.ofNullable(network().neighbours().get(question.interfaceName()))
                     .filter(_ -> node.ovs.carriesOwnTraffic(question.interfaceName()))
+                    .filter(_ -> !isSilentHost(question.target()))
                     .flatMap(macs -> Optional.ofNullable(macs.get(question.target())))
                     .ifPresent(mac -> answers.add(new NeighbourUpdate(
                             question.interfaceName(), question.target(), mac, NeighbourUpdate.Origin.NETWORK)));
@@ -170,6 +174,12 @@ final class SimEffectPerformer {
         if (!answers.isEmpty()) {
             later(dice.millis(1, 5), new NodeEvent.NeighbourUpdates(answers));
         }
+    }
+
+    private boolean isSilentHost(IpAddress address) {
+        return IntStream.rangeClosed(1, WorldSettings.HOSTS_MAX)
+                .filter(host -> world.topology.key(host).address().equals(address))
+                .anyMatch(host -> !world.hosts.responds(node.id, host, world.settings.monitor()));
     }
 
     private void lookAtPath(NodeEffect.ProbePeerPath look) {

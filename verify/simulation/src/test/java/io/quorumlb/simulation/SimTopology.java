@@ -217,6 +217,7 @@ final class SimTopology {
                 Pool.withDefaults(0, POOL, settings.algorithm(), settings.slots(), settings.monitor())
                         .withGuards(settings.guards())
                         .withMinEligible(settings.minEligible())
+                        .withOnFailure(settings.onFailure())
                         .withForwarding(plan.modes().getFirst())));
         for (int host = 1; host <= settings.members(); host++) {
             commands.add(createMember(host, 1));

@@ -90,7 +90,7 @@ final class VerdictChecks {
      * Returns how old an observation may really be and still count: the limit of freshness, and what no node can know of:
      * the time on the links.
      */
-    private Duration oldest() {
+    Duration oldest() {
         HealthMonitor monitor = world.settings.monitor();
         Duration limit = monitor.interval().multipliedBy(3);
         limit = limit.compareTo(FRESH_MIN) < 0 ? FRESH_MIN : limit;

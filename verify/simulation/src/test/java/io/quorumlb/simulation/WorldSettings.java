@@ -1,6 +1,7 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.model.FeatureLevel;
+import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.HealthMonitor;
@@ -137,6 +138,11 @@ record WorldSettings(
                 versions.percent(35) ? 0 : FeatureLevel.known() - 1,
                 load.pick(List.of(WriteLoad.Target.values())),
                 old > 0 ? NetworkPlan.DEDICATED_NAT : NetworkPlan.drawn(new SeededRandom(seed).fork("network")));
+    }
+
+    /** Returns the pool's initial setting. Earlier releases have only the default. */
+    OnFailure onFailure() {
+        return old == 0 && new SeededRandom(seed).fork("on failure").percent(60) ? OnFailure.DRAIN : OnFailure.RESET;
     }
 
     /** Returns the same world on another network. Only a plan that every feature level supports keeps the old nodes. */

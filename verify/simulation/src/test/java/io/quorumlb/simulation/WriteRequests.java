@@ -90,11 +90,11 @@ final class WriteRequests {
             "Undo");
 
     /** Mask paths that neither link an object nor make it prunable, so they are safe for the permanent pool. */
-    private static final List<String> POOL_PATHS =
-            List.of("monitor", "guards", "guards.moved_max_percent", "min_eligible", "forwarding", "labels.tier");
+    private static final List<String> POOL_PATHS = List.of(
+            "monitor", "guards", "guards.moved_max_percent", "min_eligible", "forwarding", "on_failure", "labels.tier");
 
     private static final List<String> OWN_POOL_PATHS =
-            List.of("monitor", "guards", "min_eligible", "follow,port", "forwarding", "labels");
+            List.of("monitor", "guards", "min_eligible", "follow,port", "forwarding", "on_failure", "labels");
     private static final List<String> MEMBER_PATHS = List.of("weight", "ceiling", "admin", "static_mac", "labels.tier");
 
     private final World world;

@@ -240,7 +240,8 @@ public final class NodeDriver {
             return;
         }
         boolean answers = answering.contains(member) && !silent.contains(member);
-        var event = new NodeEvent.ProbeFinished(member, target.number(), new ProbeResult(answers, "probe"));
+        var event = new NodeEvent.ProbeFinished(
+                member, target.number(), new ProbeResult(answers, "probe", !silent.contains(member)));
         Duration takes =
                 silent.contains(member) ? target.monitor().timeout() : latency.getOrDefault(member, Duration.ZERO);
         if (takes.isZero()) {

@@ -173,8 +173,8 @@ class SuspicionHandlerTest {
         VersionedRecord known = held.content();
         Heartbeat last = held.latest().orElseThrow().heartbeat();
         long version = known.version() + 1;
-        var forged =
-                new Observation(ClusterFixture.N3, ClusterFixture.BE1, Health.UP, suspicion, Duration.ZERO, "forged");
+        var forged = new Observation(
+                ClusterFixture.N3, ClusterFixture.BE1, Health.UP, suspicion, Duration.ZERO, "forged", false);
         var entry = RecordEntry.own(
                 EntryKey.member(ClusterFixture.BE1),
                 version,

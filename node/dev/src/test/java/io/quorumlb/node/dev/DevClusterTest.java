@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.FieldMask;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -20,6 +21,7 @@ import io.quorumlb.proto.v1.DevServiceGrpc;
 import io.quorumlb.proto.v1.DevServiceGrpc.DevServiceBlockingStub;
 import io.quorumlb.proto.v1.DrainMemberRequest;
 import io.quorumlb.proto.v1.EnableMemberRequest;
+import io.quorumlb.proto.v1.ExplainMemberRequest;
 import io.quorumlb.proto.v1.FailRequest;
 import io.quorumlb.proto.v1.Fault;
 import io.quorumlb.proto.v1.FaultKind;
@@ -32,9 +34,11 @@ import io.quorumlb.proto.v1.ListVipsRequest;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.MonitorType;
+import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.TracePacketRequest;
 import io.quorumlb.proto.v1.TracedPacket;
+import io.quorumlb.proto.v1.UpdatePoolRequest;
 import io.quorumlb.proto.v1.Vip;
 import io.quorumlb.proto.v1.VipState;
 import io.quorumlb.proto.v1.WaitForGenerationRequest;
@@ -153,6 +157,40 @@ class DevClusterTest {
         eventually("be1 is out", () -> member(2, "web", "be1").getSlots() == 0);
         at(2, (_, dev) -> dev.heal(HealRequest.newBuilder().setName("web/be1").build()));
         eventually("be1 is back", () -> serves(3, "web", "be1"));
+    }
+
+    @Test
+    void failedMemberKeepsItsConnectionsWhileThePoolDrainsOnFailure() {
+        setOnFailure(OnFailure.ON_FAILURE_DRAIN);
+        fail(1, FaultKind.FAULT_KIND_UNSPECIFIED, "wiki/wiki1");
+        eventually(
+                "wiki1 keeps its connections", () -> member(2, "wiki", "wiki1").getKeepsConnections());
+        assertEquals(0, member(2, "wiki", "wiki1").getSlots());
+        var why = ExplainMemberRequest.newBuilder()
+                .setPool("wiki")
+                .setMember("wiki1")
+                .build();
+        String explained = at(2, (api, _) -> api.explainMember(why)).getRulingDetail();
+        assertTrue(explained.contains("keeps its established connections"), explained);
+        String status = at(2, (api, _) -> api.listServices(ListServicesRequest.getDefaultInstance()))
+                .toString();
+        assertTrue(status.contains("keeps its connections"), status);
+
+        setOnFailure(OnFailure.ON_FAILURE_RESET);
+        eventually(
+                "its connections are released",
+                () -> !member(2, "wiki", "wiki1").getKeepsConnections());
+        cluster.faults().forEach(cluster::heal);
+        eventually("wiki1 is back", () -> serves(1, "wiki", "wiki1"));
+    }
+
+    private void setOnFailure(OnFailure value) {
+        at(
+                1,
+                (api, _) -> api.updatePool(UpdatePoolRequest.newBuilder()
+                        .setPool(Pool.newBuilder().setName("wiki").setOnFailure(value))
+                        .setUpdateMask(FieldMask.newBuilder().addPaths("on_failure"))
+                        .build()));
     }
 
     @Test

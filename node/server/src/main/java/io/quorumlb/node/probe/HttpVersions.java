@@ -53,7 +53,7 @@ final class HttpVersions {
     /** Returns the version to try after a connection produced no status; empty if no other version can help. */
     static Optional<Version> after(Version tried, MonitorCheck.Http check, IOException failure) {
         return switch (ProbeFailure.kindOf(failure)) {
-            case CERTIFICATE -> Optional.empty();
+            case SILENT, CERTIFICATE -> Optional.empty();
             case WANTS_HTTP_2, NOT_PROCESSED -> Optional.of(Version.HTTP_2);
             // Over TLS, servers reject a protocol with an alert of their choice or just close.
             case OTHER ->

@@ -25,10 +25,25 @@ final class ProbeConnection implements ProbeStream, AutoCloseable {
      * @throws LocalSendException if nothing could be sent
      */
     ProbeConnection(ProbeTarget target, Deadline deadline, GracefulCloser closer) throws IOException {
-        this.channel = TcpConnector.open(target.source(), target.socketAddress(), deadline);
+        this.channel = connect(target, deadline);
         this.wire = new PlainStream(channel.socket(), deadline);
         this.closer = closer;
         this.stream = wire;
+    }
+
+    private static SocketChannel connect(ProbeTarget target, Deadline deadline) throws IOException {
+        try {
+            return TcpConnector.open(target.source(), target.socketAddress(), deadline);
+        } catch (LocalSendException e) {
+            throw e;
+        } catch (IOException e) {
+            if (TcpConnector.isRefusal(e)) {
+                throw e;
+            }
+            var silence = new ProbeFailure(ProbeFailure.Kind.SILENT, Prober.reason(e));
+            silence.initCause(e);
+            throw silence;
+        }
     }
 
     /** Completes a handshake; later reads and writes go through TLS. */

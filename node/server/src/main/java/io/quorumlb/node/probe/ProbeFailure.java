@@ -9,7 +9,7 @@ final class ProbeFailure extends IOException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    /** The kinds of failure that decide whether a second connection is worth trying. */
+    /** The kinds of failure that decide what follows, such as a second connection. */
     enum Kind {
         /** The member's certificate was rejected. */
         CERTIFICATE,
@@ -17,6 +17,8 @@ final class ProbeFailure extends IOException {
         WANTS_HTTP_2,
         /** The member declared that it has not processed the request (RFC 9113, 8.7). */
         NOT_PROCESSED,
+        /** Nothing arrived from the member's host. */
+        SILENT,
         OTHER
     }
 

@@ -13,6 +13,7 @@ import java.net.NoRouteToHostException;
 import java.net.PortUnreachableException;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -45,7 +46,9 @@ public final class Prober {
      * anything was sent is a local error and does not count as a probe.
      */
     public ProbeAttempt<ProbeResult> probe(ProbeTarget target) {
-        return target.vips().isEmpty() ? check(target) : new VipProbe(target, this::check).run();
+        Supplier<ProbeAttempt<ProbeResult>> probe =
+                () -> target.vips().isEmpty() ? check(target) : new VipProbe(target, this::check).run();
+        return target.checksHost() ? HostProbe.alongside(target, probe) : probe.get();
     }
 
     private ProbeAttempt<ProbeResult> check(ProbeTarget target) {
@@ -63,7 +66,10 @@ public final class Prober {
         } catch (TrustException e) {
             return new ProbeAttempt.NotSent<>(e.getMessage());
         } catch (IOException e) {
-            return new ProbeAttempt.Sent<>(failed(reason(e)));
+            boolean silent = target.monitor().check() instanceof MonitorCheck.Udp
+                    ? !(e instanceof PortUnreachableException)
+                    : ProbeFailure.kindOf(e) == ProbeFailure.Kind.SILENT;
+            return new ProbeAttempt.Sent<>(silent ? silent(reason(e)) : failed(reason(e)));
         }
     }
 
@@ -174,13 +180,17 @@ public final class Prober {
         return new ProbeResult(false, PlainText.of(detail, DETAIL_MAX));
     }
 
-    private static String reason(IOException e) {
+    /** Returns a failure in which nothing arrived from the member's host. */
+    static ProbeResult silent(String detail) {
+        return new ProbeResult(false, PlainText.of(detail, DETAIL_MAX), false);
+    }
+
+    static String reason(IOException e) {
         return switch (e) {
             case ProbeFailure failure -> failure.getMessage();
             case NoRouteToHostException _ -> "no route to host";
             case PortUnreachableException _ -> "port unreachable";
-            case ConnectException refused
-            when String.valueOf(refused.getMessage()).contains("refused") -> "connection refused";
+            case ConnectException refused when TcpConnector.isRefusal(refused) -> "connection refused";
             default -> String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
         };
     }

@@ -39,6 +39,12 @@ final class TcpConnector {
         }
     }
 
+    /** Returns true if the host refused the connection. An ICMP error of another kind may come from a router. */
+    static boolean isRefusal(IOException failure) {
+        return failure instanceof ConnectException
+                && String.valueOf(failure.getMessage()).contains("refused");
+    }
+
     static InetSocketAddress socketAddress(IpAddress address, int port) throws UnknownHostException {
         return new InetSocketAddress(InetAddress.getByAddress(address.bytes()), port);
     }

@@ -59,7 +59,7 @@ final class UdpProbe {
             socket.receive(response);
         } catch (SocketTimeoutException _) {
             return switch (check.silence()) {
-                case Silence.FAILURE -> Prober.failed("no response within %d ms".formatted(limitMillis));
+                case Silence.FAILURE -> Prober.silent("no response within %d ms".formatted(limitMillis));
                 case Silence.WEAKLY_UP ->
                     new ProbeResult(
                             true, Observation.WEAK + "no response within %d ms counts as up".formatted(limitMillis));

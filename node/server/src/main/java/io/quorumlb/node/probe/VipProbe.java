@@ -101,10 +101,11 @@ final class VipProbe {
     }
 
     private static ProbeAttempt<ProbeResult> named(ProbeTarget atVip, ProbeAttempt<ProbeResult> attempt) {
-        return attempt instanceof ProbeAttempt.Sent<ProbeResult>(var result) && !result.success()
-                ? new ProbeAttempt.Sent<>(
-                        Prober.failed("at VIP %s: %s".formatted(atVip.key().address(), result.detail())))
-                : attempt;
+        if (!(attempt instanceof ProbeAttempt.Sent<ProbeResult>(var result)) || result.success()) {
+            return attempt;
+        }
+        String detail = "at VIP %s: %s".formatted(atVip.key().address(), result.detail());
+        return new ProbeAttempt.Sent<>(result.hostResponded() ? Prober.failed(detail) : Prober.silent(detail));
     }
 
     /** Returns true if the address accepts or refuses a TCP connection. Either shows that the host has the address. */

@@ -93,6 +93,14 @@ public final class FieldChanges {
                     .fromWire("forwarding", pool.getForwarding())
                     .label();
         }
+        if (message instanceof Pool pool
+                && field.getNumber() == Pool.ON_FAILURE_FIELD_NUMBER
+                && !pool.getName().isEmpty()) {
+            return WireEnums.ON_FAILURE
+                    .fromWire("on_failure", pool.getOnFailure())
+                    .name()
+                    .toLowerCase(Locale.ROOT);
+        }
         // For a field without presence, the default value means unset: port 0 is no port.
         boolean set = field.hasPresence()
                 ? message.hasField(field)

@@ -28,6 +28,7 @@ public final class ObservationCodec {
                 .setHealth(WireEnums.HEALTH.toWire(entry.seen().health()))
                 .setDetail(entry.seen().detail())
                 .setSuspicion(SUSPICION.toWire(entry.seen().suspicion()))
+                .setHostUnreachable(entry.seen().hostUnreachable())
                 .setIntervalMillis(WireField.millis(entry.interval()))
                 .build();
     }
@@ -42,7 +43,8 @@ public final class ObservationCodec {
                 // Suspicion does not affect votes, so an unknown value is read as none.
                 SUSPICION.value(message.getSuspicion()).orElse(Suspicion.NONE),
                 Duration.ZERO,
-                message.getDetail());
+                message.getDetail(),
+                message.getHostUnreachable());
         return new EntryContent.OfMember(observation, WireField.duration(message.getIntervalMillis()));
     }
 

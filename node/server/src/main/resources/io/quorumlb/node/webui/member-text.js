@@ -6,7 +6,8 @@ import { duration, enumLabel } from './format.js';
  * @returns {string} reasons separated by semicolons; empty for a healthy member
  */
 export function memberReason(status) {
-  const reasons = [...timerReasons(status.timers), configured(status), healthReason(status)].filter((text) => text !== '');
+  const kept = status.keepsConnections ? 'keeps its connections' : '';
+  const reasons = [...timerReasons(status.timers), configured(status), healthReason(status), kept].filter((text) => text !== '');
   return reasons.length === 0 && status.effectiveWeight === 0 ? unexplained(status) : reasons.join('; ');
 }
 

@@ -299,7 +299,8 @@ class WebUiBrowserTest {
 
     private static EntryContent seen(int member, Health health, String detail) {
         return new EntryContent.OfMember(
-                new Observation(StandaloneNode.N2, member, health, Suspicion.NONE, Duration.ZERO, detail), INTERVAL);
+                new Observation(StandaloneNode.N2, member, health, Suspicion.NONE, Duration.ZERO, detail, false),
+                INTERVAL);
     }
 
     @Test

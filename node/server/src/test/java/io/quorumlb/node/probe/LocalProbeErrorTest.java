@@ -116,7 +116,7 @@ class LocalProbeErrorTest {
     }
 
     private static String down(String detail) {
-        return "Sent[result=ProbeResult[success=false, detail=%s]]".formatted(detail);
+        return "Sent[result=ProbeResult[success=false, detail=%s, hostResponded=false]]".formatted(detail);
     }
 
     private static List<String> run(List<String> before, String... questions) throws IOException, InterruptedException {

@@ -162,8 +162,13 @@ class ProberTest {
                 waiting.add(socket);
                 socket.connect(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), full.getLocalPort()));
             }
-            endsInTime(tcp(full.getLocalPort(), HASTY_MILLIS), "no connection within 300 ms");
-            endsInTime(http(full.getLocalPort(), HASTY_MILLIS), "no connection within 300 ms");
+            var silence = new ProbeResult(false, "no connection within 300 ms", false);
+            endsInTime(tcp(full.getLocalPort(), HASTY_MILLIS), silence);
+            endsInTime(http(full.getLocalPort(), HASTY_MILLIS), silence);
+            // The host refuses a connection to another port, which shows that it is alive.
+            var withHost = new ProbeTarget(
+                    1, 1, new MemberKey(SERVER, full.getLocalPort()), monitor(2_000), SOURCE, List.of(), true);
+            endsInTime(withHost, new ProbeResult(false, "no connection within 2000 ms", true));
         } finally {
             for (Socket socket : waiting) {
                 socket.close();
@@ -213,10 +218,14 @@ class ProberTest {
     }
 
     private void endsInTime(ProbeTarget target, String detail) {
+        endsInTime(target, new ProbeResult(false, detail));
+    }
+
+    private void endsInTime(ProbeTarget target, ProbeResult expected) {
         long start = System.nanoTime();
         ProbeResult result = probe(target);
         Duration spent = Duration.ofNanos(System.nanoTime() - start);
-        assertEquals(new ProbeResult(false, detail), result);
+        assertEquals(expected, result);
         Duration timeout = target.monitor().timeout();
         assertTrue(spent.compareTo(timeout.minusMillis(1)) >= 0, "gave up after " + spent);
         assertTrue(spent.compareTo(timeout.plus(SLACK)) < 0, "took " + spent);

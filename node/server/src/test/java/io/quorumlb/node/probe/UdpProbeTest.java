@@ -115,7 +115,7 @@ class UdpProbeTest {
     void silenceIsAFailureUnlessItIsAskedForAndThenWeak(String address) throws Exception {
         try (var service = new Service(address, _ -> "")) {
             assertEquals(
-                    new ProbeResult(false, "no response within 200 ms"),
+                    new ProbeResult(false, "no response within 200 ms", false),
                     probe(address, service.port(), "", Silence.FAILURE, HASTY_MILLIS));
             assertEquals(
                     new ProbeResult(true, "weak: no response within 200 ms counts as up"),

@@ -98,7 +98,8 @@ class VipProbeTest {
                                 .skip(5)
                                 .map(pair -> pair.split("=", -1))
                                 .map(pair -> new ProbeTarget.Vip(IpAddress.parse(pair[0]), IpAddress.parse(pair[1])))
-                                .toList());
+                                .toList(),
+                        false);
                 System.out.println(
                         switch (prober.probe(target)) {
                             case ProbeAttempt.Sent<ProbeResult>(var result) ->

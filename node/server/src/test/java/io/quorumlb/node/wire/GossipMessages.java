@@ -76,7 +76,7 @@ public final class GossipMessages {
         List<RecordEntry> entries = new ArrayList<>();
         for (int member = 1; member <= count; member++) {
             var seen = new Observation(
-                    owner, member, Health.DOWN, Suspicion.NONE, Duration.ZERO, "no answer within 500 ms");
+                    owner, member, Health.DOWN, Suspicion.NONE, Duration.ZERO, "no answer within 500 ms", false);
             entries.add(new RecordEntry(
                     new EntryKey(EntryKey.MEMBER, member),
                     member,
@@ -156,7 +156,8 @@ public final class GossipMessages {
                         pick(random, List.of(Health.values())),
                         pick(random, List.of(Suspicion.values())),
                         Duration.ZERO,
-                        text(random));
+                        text(random),
+                        random.nextBoolean());
                 yield entry(EntryKey.MEMBER, id, version, new EntryContent.OfMember(seen, millis(random)));
             }
         };

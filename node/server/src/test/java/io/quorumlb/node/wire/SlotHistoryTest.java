@@ -8,6 +8,7 @@ import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.PoolDefinition;
@@ -49,7 +50,8 @@ class SlotHistoryTest {
                 new PoolSettings(settings),
                 handoverFrom,
                 Remembered.NOTHING,
-                1_000 * number));
+                1_000 * number,
+                Retention.NONE));
         return table;
     }
 

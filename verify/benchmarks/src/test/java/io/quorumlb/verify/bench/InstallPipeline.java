@@ -6,6 +6,7 @@ import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
 import io.quorumlb.consensus.pool.PreviousOwners;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.PoolDefinition;
@@ -206,7 +207,8 @@ public final class InstallPipeline {
                     new PoolSettings(settings),
                     number == 1 ? 0 : handoverFrom,
                     Remembered.NOTHING,
-                    0);
+                    0,
+                    Retention.NONE);
         }
 
         private List<String[]> lines(String kind) {

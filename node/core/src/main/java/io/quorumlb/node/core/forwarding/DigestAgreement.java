@@ -6,6 +6,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.consensus.pool.TableCache;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.PoolDefinition;
@@ -175,6 +176,7 @@ public final class DigestAgreement {
                 false,
                 0,
                 Remembered.NOTHING,
-                0);
+                0,
+                Retention.NONE);
     }
 }

@@ -202,7 +202,7 @@ public final class SwitchIntents {
      * Returns the member's segment. A member deleted since its generation is found by its address, or else it was behind
      * a router.
      */
-    private static Optional<Segment> segment(StepContext step, TableMember member) {
+    public static Optional<Segment> segment(StepContext step, TableMember member) {
         Model model = step.log.cluster().model();
         return model.members()
                 .find(member.id())

@@ -189,6 +189,7 @@ final class RecordPublisher {
         for (Pool pool : model.pools().values()) {
             if (intervals.contains(pool.monitor().interval())) {
                 model.membersOf(pool.id()).forEach(member -> member(member.id(), bounds));
+                state.probeSchedule().deletedOf(pool.id()).forEach(member -> member(member.id(), bounds));
             }
         }
         return bounds;

@@ -69,6 +69,8 @@ record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
     private static SortedSet<IpAddress> vips(Model model, Member member) {
         return model.pools()
                 .find(member.poolId())
+                // The switch has no paths to the VIPs of a deleted member.
+                .filter(_ -> !member.retired())
                 .map(pool -> VipProbePaths.vips(model, pool))
                 .orElseGet(TreeSet::new);
     }

@@ -84,10 +84,20 @@ public final class ProbeScheduler {
                     NeighbourResolution.onProbeFailed(step, memberId);
                 }
                 MemberProbe before = after;
-                after = onResultCounted(step, memberId, monitor, before, before.counted(end.get(), monitor));
+                MemberProbe counted = isSilent(step, memberId, before) ? before : before.withSilence(Optional.empty());
+                after = onResultCounted(step, memberId, monitor, before, counted.counted(end.get(), monitor));
             }
         }
         return after;
+    }
+
+    /** Returns true if the member's latest probes got no response, and no ARP or ND response has arrived since. */
+    private static boolean isSilent(StepContext step, int memberId, MemberProbe probe) {
+        return probe.silence()
+                .flatMap(silence -> step.probeSchedule
+                        .member(step.log.cluster().model(), memberId)
+                        .filter(member -> !NeighbourResolution.respondedSince(step, member, silence.since())))
+                .isPresent();
     }
 
     private static MemberProbe onResultCounted(
@@ -102,6 +112,9 @@ public final class ProbeScheduler {
                     healthName(before.health()),
                     healthName(after.health()),
                     after.detail());
+        } else if (after.hostUnreachable() != before.hostUnreachable()) {
+            step.dirty = true;
+            logHealthChange(step, "member-host", memberId, hostState(before), hostState(after), after.detail());
         } else if (after.suspicion() != before.suspicion()) {
             step.dirty = true;
             // Rate-limits the log line for a flapping member. Its observations still show every change.
@@ -113,13 +126,18 @@ public final class ProbeScheduler {
         return begins ? after.withRecheck(after.recheck().immediately(step.now)) : after;
     }
 
+    private static String hostState(MemberProbe probe) {
+        return probe.hostUnreachable() ? "UNREACHABLE" : "REACHABLE";
+    }
+
     private static String healthName(Optional<Health> health) {
         return health.map(Enum::name).orElse("UNKNOWN");
     }
 
     private static void logHealthChange(
             StepContext step, String code, int memberId, String from, String to, String detail) {
-        Member member = step.log.cluster().model().members().get(memberId);
+        Member member =
+                step.probeSchedule.member(step.log.cluster().model(), memberId).orElse(null);
         step.logEvent(
                 Severity.INFO,
                 code,
@@ -134,13 +152,19 @@ public final class ProbeScheduler {
     public static void tick(StepContext step) {
         SuspicionHandler.tick(step);
         Model model = step.log.cluster().model();
-        removeDeletedMembers(step, model);
+        IdMap<Member> deleted = DeletedMemberProbes.members(step);
+        IdMap<Member> deletedBefore = step.probeSchedule.deleted();
+        removeDeletedMembers(step, model, deleted);
+        SortedSet<Integer> due = poolsDue(step);
+        deleted.changedSince(deletedBefore)
+                .forEach(id -> deleted.find(id).map(Member::poolId).ifPresent(due::add));
+        step.probeSchedule = step.probeSchedule.withDeleted(deleted);
         IdMap<MonotonicTime> deadlines = step.probeSchedule.deadlines();
-        for (int id : poolsDue(step)) {
+        for (int id : due) {
             Pool pool = model.pools().get(id);
             deadlines = pool == null ? deadlines.without(id) : deadlines.with(id, tick(step, pool));
         }
-        step.probeSchedule = new ProbeSchedule(model, step.probes, deadlines);
+        step.probeSchedule = new ProbeSchedule(model, step.probes, deadlines, deleted);
     }
 
     /** Returns the pools whose probes need scheduling now. */
@@ -152,11 +176,11 @@ public final class ProbeScheduler {
             due.addAll(now.pools().keySet());
         }
         for (int id : now.members().changedSince(before.members())) {
-            add(before, id, due);
-            add(now, id, due);
+            add(step, before, id, due);
+            add(step, now, id, due);
         }
-        step.probes.changedSince(step.probeSchedule.probes()).forEach(id -> add(now, id, due));
-        step.suspicions.byMember().keySet().forEach(id -> add(now, id, due));
+        step.probes.changedSince(step.probeSchedule.probes()).forEach(id -> add(step, now, id, due));
+        step.suspicions.byMember().keySet().forEach(id -> add(step, now, id, due));
         step.probeSchedule.deadlines().forEach((pool, deadline) -> {
             if (step.now.reached(deadline)) {
                 due.add(pool);
@@ -165,14 +189,17 @@ public final class ProbeScheduler {
         return due;
     }
 
-    private static void add(Model model, int memberId, SortedSet<Integer> pools) {
-        model.members().find(memberId).map(Member::poolId).ifPresent(pools::add);
+    private static void add(StepContext step, Model model, int memberId, SortedSet<Integer> pools) {
+        step.probeSchedule.member(model, memberId).map(Member::poolId).ifPresent(pools::add);
     }
 
-    private static void removeDeletedMembers(StepContext step, Model model) {
-        for (int id : model.members().changedSince(step.probeSchedule.model().members())) {
+    private static void removeDeletedMembers(StepContext step, Model model, IdMap<Member> probed) {
+        SortedSet<Integer> changed = new TreeSet<>(
+                model.members().changedSince(step.probeSchedule.model().members()));
+        changed.addAll(step.probeSchedule.deleted().keySet());
+        for (int id : changed) {
             Member member = model.members().get(id);
-            if (member == null || member.retired()) {
+            if ((member == null || member.retired()) && !probed.containsKey(id)) {
                 step.probes = step.probes.without(id);
             }
         }
@@ -181,14 +208,12 @@ public final class ProbeScheduler {
     /** Schedules the probes of all members of a pool, and returns the next deadline. */
     private static MonotonicTime tick(StepContext step, Pool pool) {
         MonotonicTime deadline = step.now.plus(IDLE);
-        for (Member member : step.log.cluster().model().membersOf(pool.id())) {
-            if (!member.retired()) {
-                tick(step, member, pool.monitor());
-                MemberProbe probe = step.probes.get(member.id());
-                // A member has no probe state until there is a source address, so every step retries.
-                MonotonicTime next = probe == null ? step.now : ProbeSchedule.deadline(probe, pool, step.now);
-                deadline = deadline.reached(next) ? next : deadline;
-            }
+        for (Member member : step.probeSchedule.probedOf(step.log.cluster().model(), pool.id())) {
+            tick(step, member, pool.monitor());
+            MemberProbe probe = step.probes.get(member.id());
+            // A member has no probe state until there is a source address, so every step retries.
+            MonotonicTime next = probe == null ? step.now : ProbeSchedule.deadline(probe, pool, step.now);
+            deadline = deadline.reached(next) ? next : deadline;
         }
         return deadline;
     }
@@ -241,7 +266,13 @@ public final class ProbeScheduler {
             StepContext step, Member member, HealthMonitor monitor, ProbeRoute route, MemberProbe started) {
         step.putProbe(member.id(), started);
         step.emit(new NodeEffect.Probe(new ProbeTarget(
-                member.id(), started.queue().lastNumber(), member.key(), monitor, route.source(), route.vips())));
+                member.id(),
+                started.queue().lastNumber(),
+                member.key(),
+                monitor,
+                route.source(),
+                route.vips(),
+                isSilent(step, member.id(), started))));
     }
 
     private static Optional<ProbeRoute> route(StepContext step, Member member) {

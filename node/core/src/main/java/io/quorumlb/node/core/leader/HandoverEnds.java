@@ -7,7 +7,6 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Remembered;
-import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
@@ -18,8 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * The leader takes a handover of connections to its end, by generations with the same table. After {@link #LEARNING}
@@ -176,23 +173,8 @@ public final class HandoverEnds {
 
     private static Command.CommitGeneration command(
             StepContext step, PoolGeneration last, long handoverFrom, Remembered remembered, String reason) {
-        SortedMap<Integer, Integer> weights = new TreeMap<>();
-        for (TableMember member : last.members()) {
-            weights.put(member.id(), member.effectiveWeight());
-        }
-        return new Command.CommitGeneration(
-                last.poolId(),
-                last.number() + 1,
-                step.log.cluster().revision(),
-                weights,
-                last.expected(),
-                reason,
-                last.cause(),
-                Command.CommitGeneration.Basis.PREVIOUS,
-                List.of(),
-                false,
-                handoverFrom,
-                remembered,
-                0);
+        return Command.CommitGeneration.repeating(last, step.log.cluster().revision(), reason)
+                .withHandoverFrom(handoverFrom)
+                .withRemembered(remembered);
     }
 }

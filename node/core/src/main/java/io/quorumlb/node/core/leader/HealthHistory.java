@@ -12,6 +12,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.plan.EligibilityReason;
 import io.quorumlb.consensus.plan.PoolView;
+import io.quorumlb.consensus.plan.RetentionRules;
 import io.quorumlb.consensus.plan.Verdict;
 import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.consensus.pool.Health;
@@ -208,8 +209,14 @@ public final class HealthHistory {
                 .isPresent();
         Duration limit = Verdicts.freshFor(pool.monitor());
         SortedSet<NodeId> voters = state.settings().voters();
-        for (Member member : cluster.model().presentMembersOf(pool.id())) {
+        SortedSet<Integer> unreachable = new TreeSet<>();
+        SortedSet<Integer> deleted = new TreeSet<>();
+        state.probeSchedule().deletedOf(pool.id()).forEach(member -> deleted.add(member.id()));
+        for (Member member : state.probeSchedule().probedOf(cluster.model(), pool.id())) {
             List<Observation> fresh = Verdicts.fresh(observations.of(member.id()), voters, limit);
+            if (cluster.featureLevel() >= RetentionRules.LEVEL && Verdicts.unreachable(fresh, voters)) {
+                unreachable.add(member.id());
+            }
             Verdict verdict = Verdicts.of(fresh, voters);
             MemberHistory history = planning.member(member.id(), now);
             verdicts.put(member.id(), verdict);
@@ -242,7 +249,16 @@ public final class HealthHistory {
             }
         });
         return new PoolView(
-                verdicts, disputed, young, lastSeenDown, flapping, recent, letIn, moment(planning, pool, now));
+                verdicts,
+                disputed,
+                young,
+                lastSeenDown,
+                flapping,
+                recent,
+                letIn,
+                unreachable,
+                deleted,
+                moment(planning, pool, now));
     }
 
     private static boolean within(MonotonicTime now, MonotonicTime at, Duration time) {

@@ -148,6 +148,7 @@ final class PlanningScope {
             return false;
         }
         return before.suspicion() == now.suspicion()
+                && before.hostUnreachable() == now.hostUnreachable()
                 && step.monitor(id)
                         .map(Verdicts::freshFor)
                         .filter(limit -> before.fresh(step.now, limit) == now.fresh(step.now, limit))

@@ -153,6 +153,16 @@ public final class NeighbourResolution {
                 .map(InterfaceAddress::mac);
     }
 
+    /** Returns true if a member has responded to ARP or ND since the given time. Its router's responses do not count. */
+    public static boolean respondedSince(StepContext step, Member member, MonotonicTime time) {
+        return key(step, member)
+                .filter(key -> key.address().equals(member.key().address()))
+                .map(key -> step.neighbours.byKey().get(key))
+                .flatMap(Neighbour::confirmed)
+                .filter(at -> at.reached(time))
+                .isPresent();
+    }
+
     /** Resolves a member's address at once after a failed probe, because the address may have moved. */
     public static void onProbeFailed(StepContext step, int memberId) {
         step.log

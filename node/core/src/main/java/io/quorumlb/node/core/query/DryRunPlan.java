@@ -63,6 +63,8 @@ public final class DryRunPlan {
                 known.flapping(),
                 known.recentlyDown(),
                 letIn,
+                known.unreachable(),
+                known.deleted(),
                 PoolView.Phase.FREE);
     }
 }

@@ -59,6 +59,7 @@ public final class Observations {
                         health,
                         probe.suspicion(),
                         now.since(probe.lastResult().orElse(now)),
-                        probe.detail()));
+                        probe.detail() + (probe.hostUnreachable() ? " (host unreachable)" : ""),
+                        probe.hostUnreachable()));
     }
 }

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.plan.RetentionRules;
 import io.quorumlb.consensus.plan.Verdict;
 import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.consensus.pool.Health;
@@ -186,7 +187,12 @@ public final class ServiceHealthEvaluator {
         List<String> out = new ArrayList<>(desired.stream()
                 .filter(member -> !serving.contains(member.id()))
                 .limit(NAMES_MAX)
-                .map(member -> "%s%s: %s".formatted(member.name(), port(member), describeCause(member)))
+                .map(member -> "%s%s: %s%s"
+                        .formatted(
+                                member.name(),
+                                port(member),
+                                describeCause(member),
+                                RetentionRules.keepsAfterFailure(cluster, member) ? ", keeps its connections" : ""))
                 .toList());
         long more = desired.stream()
                         .filter(member -> !serving.contains(member.id()))

@@ -208,10 +208,8 @@ public record NodeState(
 
     /** Returns the member's health monitor; empty if the member does not exist. */
     public Optional<HealthMonitor> monitor(int memberId) {
-        return cluster()
-                .model()
-                .members()
-                .find(memberId)
+        return probeSchedule
+                .member(cluster().model(), memberId)
                 .flatMap(member -> cluster().model().pools().find(member.poolId()))
                 .map(Pool::monitor);
     }

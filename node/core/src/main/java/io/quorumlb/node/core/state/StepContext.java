@@ -157,8 +157,8 @@ public final class StepContext {
     /** Returns the member's health monitor; empty if the member does not exist. */
     public Optional<HealthMonitor> monitor(int memberId) {
         Model model = log.cluster().model();
-        return model.members()
-                .find(memberId)
+        return probeSchedule
+                .member(model, memberId)
                 .flatMap(member -> model.pools().find(member.poolId()))
                 .map(pool -> pool.monitor());
     }

@@ -241,7 +241,14 @@ final class GossipCluster {
     private static MemberProbe played(Health health, MonotonicTime at) {
         var settled = new RiseFall(Optional.of(health), health == Health.UP, 3);
         return new MemberProbe(
-                settled, at, ProbeQueue.EMPTY, MemberRecheck.none(at), Optional.of(at), "played", ProbeHistory.NONE);
+                settled,
+                at,
+                ProbeQueue.EMPTY,
+                MemberRecheck.none(at),
+                Optional.of(at),
+                "played",
+                ProbeHistory.NONE,
+                Optional.empty());
     }
 
     private void send(NodeId from, NodeId to, GossipMessage message) {

@@ -5,10 +5,12 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.EligibilityReason;
 import io.quorumlb.consensus.plan.FlapPenalty;
 import io.quorumlb.consensus.plan.Plan;
+import io.quorumlb.consensus.plan.RetentionRules;
 import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Observation;
@@ -144,7 +146,9 @@ public final class ExplainHandler {
         EligibilityReason ruling = HealthHistory.eligibility(state, pool, member, now);
         response.setRuling(EligibilityText.WIRE.toWire(ruling))
                 .setRulingDetail(
-                        isHeld(ruling, plan) ? EligibilityText.held(ruling, pool) : EligibilityText.of(ruling, pool))
+                        isHeld(ruling, plan)
+                                ? EligibilityText.held(ruling, pool)
+                                : EligibilityText.of(ruling, pool) + connections(ruling))
                 .addAllHolds(plan.holds().stream().map(ReportCodec::toWire).toList())
                 .setPenalty(penalty.points())
                 .setHeldDown(penalty.heldDown())
@@ -158,6 +162,17 @@ public final class ExplainHandler {
         if (plan instanceof Plan.Commit commit) {
             response.setNextEffectiveWeight(commit.command().effectiveWeights().getOrDefault(member.id(), 0));
         }
+    }
+
+    /** Describes the established connections of a failed member; empty if the pool simply resets them. */
+    private String connections(EligibilityReason ruling) {
+        if (RetentionRules.keepsAfterFailure(state.cluster(), member)) {
+            return "; keeps its established connections until a majority finds its host unreachable";
+        }
+        boolean resetDespiteOption = ruling == EligibilityReason.MAJORITY_DOWN
+                && pool.onFailure() == OnFailure.DRAIN
+                && !RetentionRules.drainsOnFailure(state.cluster(), pool);
+        return resetDespiteOption ? "; on-failure drain has no effect, because a listener sends UDP to the pool" : "";
     }
 
     /** Returns true if the disruption guard keeps the member in although it should be out, or the reverse. */

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.FlapPenalty;
+import io.quorumlb.consensus.plan.RetentionRules;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.wire.LoadBalancerCodec;
@@ -141,6 +142,7 @@ public final class Listings {
                 .setMember(ModelCodec.toWire(member, cluster.model()))
                 .setEffectiveWeight(weights.getOrDefault(member.id(), 0))
                 .setSlots(slots.getOrDefault(member.id(), 0))
+                .setKeepsConnections(RetentionRules.keepsAfterFailure(cluster, member))
                 .setHeldDown(weights.getOrDefault(member.id(), 0) == 0 ? heldDown(state, member, now) : "")
                 .addAllObservations(observationsByNode(state, new Observations(state, now).of(member.id())))));
         return response.build();

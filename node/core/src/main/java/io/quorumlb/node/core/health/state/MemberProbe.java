@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param lastResult the end of the last counted probe
  * @param detail the response to the last counted probe
  * @param history the latest results, for display
+ * @param silence the current period without a response from the host; empty unless the member is down
  */
 @RecordBuilder
 public record MemberProbe(
@@ -27,7 +28,8 @@ public record MemberProbe(
         MemberRecheck recheck,
         Optional<MonotonicTime> lastResult,
         String detail,
-        ProbeHistory history)
+        ProbeHistory history,
+        Optional<HostSilence> silence)
         implements MemberProbeBuilder.With {
     public static MemberProbe first(MonotonicTime now) {
         return new MemberProbe(
@@ -37,7 +39,8 @@ public record MemberProbe(
                 MemberRecheck.none(now),
                 Optional.empty(),
                 "",
-                ProbeHistory.NONE);
+                ProbeHistory.NONE,
+                Optional.empty());
     }
 
     public Optional<Health> health() {
@@ -46,6 +49,11 @@ public record MemberProbe(
 
     public boolean up() {
         return riseFall.health().equals(Optional.of(Health.UP));
+    }
+
+    /** Returns true if the member is down and its host has stopped responding to anything. */
+    public boolean hostUnreachable() {
+        return silence.filter(HostSilence::unreachable).isPresent();
     }
 
     public boolean failing() {
@@ -88,7 +96,13 @@ public record MemberProbe(
     /** Counts one result. */
     public MemberProbe counted(ProbeQueue.Completed end, HealthMonitor monitor) {
         RiseFall after = riseFall.after(end.result().success(), monitor.rise(), monitor.fall());
+        boolean silent = !end.result().hostResponded() && after.health().equals(Optional.of(Health.DOWN));
         return with().riseFall(after)
+                .silence(
+                        silent
+                                ? silence.map(period -> period.after(end))
+                                        .or(() -> Optional.of(new HostSilence(end.at(), false)))
+                                : Optional.empty())
                 .lastResult(Optional.of(end.at()))
                 .detail(end.result().detailWithoutLatency())
                 .history(history.with(end, !after.health().equals(riseFall.health())))

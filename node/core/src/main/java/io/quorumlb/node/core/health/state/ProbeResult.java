@@ -7,8 +7,14 @@ import io.quorumlb.consensus.pool.Observation;
  *
  * @param success true if the member responded in time as its monitor requires
  * @param detail a human-readable result, for example {@code 200 in 2 ms}
+ * @param hostResponded false for a failure without any packet from the member's host; a refusal is such a packet
  */
-public record ProbeResult(boolean success, String detail) {
+public record ProbeResult(boolean success, String detail, boolean hostResponded) {
+    /** Creates a result that is not a silent failure. */
+    public ProbeResult(boolean success, String detail) {
+        this(success, detail, true);
+    }
+
     /** Returns the detail without the latency, which differs for every probe. */
     String detailWithoutLatency() {
         int time = detail.lastIndexOf(" in ");

@@ -1,9 +1,13 @@
 package io.quorumlb.node.core.health.state;
 
 import io.quorumlb.consensus.model.IdMap;
+import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.core.time.MonotonicTime;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The next scheduling deadline of each pool, so that a step need not scan all members.
@@ -11,9 +15,38 @@ import io.quorumlb.node.core.time.MonotonicTime;
  * @param model the configuration that the schedule covers
  * @param probes the probe states from which it was computed
  * @param deadlines the deadlines by pool
+ * @param deleted the deleted members that are probed because they keep connections, by ID
  */
-public record ProbeSchedule(Model model, IdMap<MemberProbe> probes, IdMap<MonotonicTime> deadlines) {
-    public static final ProbeSchedule NONE = new ProbeSchedule(Model.empty(), IdMap.empty(), IdMap.empty());
+public record ProbeSchedule(
+        Model model, IdMap<MemberProbe> probes, IdMap<MonotonicTime> deadlines, IdMap<Member> deleted) {
+    public static final ProbeSchedule NONE =
+            new ProbeSchedule(Model.empty(), IdMap.empty(), IdMap.empty(), IdMap.empty());
+
+    /** Returns a member of the configuration, or a deleted one that is still probed. */
+    public Optional<Member> member(Model current, int id) {
+        return current.members().find(id).or(() -> deleted.find(id));
+    }
+
+    /** Returns the members of a pool that are probed: the configured ones, then the deleted ones. */
+    public List<Member> probedOf(Model current, int poolId) {
+        // A member that is created again at the same address may have the ID of the deleted one.
+        Stream<Member> gone = deletedOf(poolId).stream()
+                .filter(member ->
+                        current.members().find(member.id()).map(Member::retired).orElse(true));
+        return Stream.concat(current.presentMembersOf(poolId).stream(), gone).toList();
+    }
+
+    /** Returns a copy with the given deleted members. */
+    public ProbeSchedule withDeleted(IdMap<Member> others) {
+        return new ProbeSchedule(model, probes, deadlines, others);
+    }
+
+    /** Returns the deleted members of a pool that are still probed. */
+    public List<Member> deletedOf(int poolId) {
+        return deleted.values().stream()
+                .filter(member -> member.poolId() == poolId)
+                .toList();
+    }
 
     /** Returns the next scheduling deadline of a member, assuming that no event arrives before. */
     public static MonotonicTime deadline(MemberProbe probe, Pool pool, MonotonicTime now) {

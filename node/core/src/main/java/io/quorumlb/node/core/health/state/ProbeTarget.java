@@ -16,16 +16,23 @@ import java.util.List;
  * @param monitor the check to run and its timeout
  * @param source the node's local address in the member's segment
  * @param vips the VIPs to probe instead of the member's address, which must all pass; none for most pools
+ * @param checksHost true to also test whether the host responds at all, because the member's probes get no response
  */
 public record ProbeTarget(
-        int memberId, long number, MemberKey key, HealthMonitor monitor, IpAddress source, List<Vip> vips) {
+        int memberId,
+        long number,
+        MemberKey key,
+        HealthMonitor monitor,
+        IpAddress source,
+        List<Vip> vips,
+        boolean checksHost) {
     public ProbeTarget {
         vips = List.copyOf(vips);
     }
 
     /** Creates a probe of the member's own address. */
     public ProbeTarget(int memberId, long number, MemberKey key, HealthMonitor monitor, IpAddress source) {
-        this(memberId, number, key, monitor, source, List.of());
+        this(memberId, number, key, monitor, source, List.of(), false);
     }
 
     /**
@@ -39,7 +46,8 @@ public record ProbeTarget(
     /** Returns the probe of one VIP. Its destination is the VIP, which names the server in HTTP requests. */
     public ProbeTarget at(Vip vip) {
         IpAddress host = ProbeNetwork.host(vip.address().family()).address();
-        return new ProbeTarget(memberId, number, new MemberKey(vip.address(), key.port()), monitor, host, List.of(vip));
+        return new ProbeTarget(
+                memberId, number, new MemberKey(vip.address(), key.port()), monitor, host, List.of(vip), false);
     }
 
     /** Returns the address that the socket connects to: the destination, or its stand-in if it is a VIP. */

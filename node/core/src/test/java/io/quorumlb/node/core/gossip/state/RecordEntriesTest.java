@@ -91,7 +91,8 @@ class RecordEntriesTest {
 
     private static EntryContent seen(Health health, Suspicion suspicion) {
         return new EntryContent.OfMember(
-                new Observation(ClusterFixture.N1, 1, health, suspicion, Duration.ZERO, ""), Duration.ofSeconds(1));
+                new Observation(ClusterFixture.N1, 1, health, suspicion, Duration.ZERO, "", false),
+                Duration.ofSeconds(1));
     }
 
     private static boolean is(RecordEntry entry, Health health, Suspicion suspicion) {

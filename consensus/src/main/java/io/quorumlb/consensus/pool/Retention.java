@@ -1,0 +1,55 @@
+package io.quorumlb.consensus.pool;
+
+import io.quorumlb.maglev.TableMember;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The exceptions to the rule that a failed member loses its connections and a drained or deleted one keeps them. A
+ * command carries the new exceptions, and a generation all that are in force.
+ *
+ * @param kept the members outside the table that keep their connections even if they fail their health check
+ * @param released the members outside the table that have lost their connections even if they are drained or deleted
+ */
+public record Retention(SortedSet<Integer> kept, SortedSet<Integer> released) {
+    /** No exceptions. */
+    public static final Retention NONE = of(List.of(), List.of());
+
+    public Retention {
+        kept = Collections.unmodifiableSortedSet(new TreeSet<>(kept));
+        released = Collections.unmodifiableSortedSet(new TreeSet<>(released));
+    }
+
+    /** Returns the exceptions for the given member IDs. */
+    public static Retention of(Collection<Integer> kept, Collection<Integer> released) {
+        return new Retention(new TreeSet<>(kept), new TreeSet<>(released));
+    }
+
+    /**
+     * Returns the exceptions of the next generation. An exception ends when its member receives traffic again or leaves
+     * the table's base.
+     *
+     * @param added the exceptions that the generation adds
+     * @param members its members
+     * @param settings their configuration
+     */
+    public Retention next(Retention added, List<TableMember> members, PoolSettings settings) {
+        SortedSet<Integer> nextKept = new TreeSet<>();
+        // A deleted member may be outside the base already. PreviousOwners needs its release in one generation only.
+        SortedSet<Integer> nextReleased = new TreeSet<>(added.released);
+        for (TableMember member : members) {
+            int id = member.id();
+            if (member.effectiveWeight() > 0) {
+                nextReleased.remove(id);
+            } else if (released.contains(id) || added.released.contains(id)) {
+                nextReleased.add(id);
+            } else if ((kept.contains(id) || added.kept.contains(id)) && !settings.isDeleted(id)) {
+                nextKept.add(id);
+            }
+        }
+        return new Retention(nextKept, nextReleased);
+    }
+}

@@ -1,0 +1,265 @@
+package io.quorumlb.consensus.plan;
+
+import static io.quorumlb.consensus.plan.PoolFixture.DOWN;
+import static io.quorumlb.consensus.plan.PoolFixture.UP;
+import static io.quorumlb.consensus.plan.PoolFixture.WEB;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.field.PoolFields;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.OnFailure;
+import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.PreviousOwners;
+import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.Retention;
+import io.quorumlb.consensus.wire.FeatureLevels;
+import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.maglev.SlotTable;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Protocol;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class RetentionRulesTest {
+    private final PoolFixture web = PoolFixture.up(4);
+    private final SlotTable original = web.current().build();
+
+    @BeforeEach
+    void drainOnFailure() {
+        web.apply(new Command.SetFeatureLevel(RetentionRules.LEVEL));
+        set(OnFailure.DRAIN);
+    }
+
+    private void set(OnFailure value) {
+        web.apply(new Command.UpdatePool("web", PoolFields.ON_FAILURE.to(value)));
+    }
+
+    private void listen(Protocol protocol) {
+        web.apply(new Command.CreateListener(
+                "web", TestObjects.listener(0, protocol.name(), IpAddress.parse("10.99.0.10"), protocol, 53, 0)));
+    }
+
+    private Plan.Commit fail(int... members) {
+        web.see(DOWN, members);
+        return web.commit();
+    }
+
+    private PreviousOwners previous() {
+        return PreviousOwners.of(Objects.requireNonNull(web.state.history().get(WEB)));
+    }
+
+    /** Returns true if the connections that predate all changes still reach the member. */
+    private boolean keeps(int member) {
+        PreviousOwners previous = previous();
+        SlotTable now = web.current().build();
+        return !previous.lost().contains(member)
+                && IntStream.range(0, original.slots())
+                        .filter(slot -> original.owner(slot) == member)
+                        .allMatch(slot -> member
+                                == previous.table()
+                                        .map(table -> table.owner(slot))
+                                        .filter(owner -> owner != SlotTable.NO_OWNER)
+                                        .orElse(now.owner(slot)));
+    }
+
+    @Test
+    void failedMemberKeepsItsConnectionsUntilItsHostIsUnreachable() {
+        Plan.Commit failure = fail(1);
+        assertEquals(List.of(2, 3, 4), web.eligible());
+        assertTrue(keeps(1));
+        assertEquals(
+                "be1 down (seen by 2 nodes) with its connections kept",
+                web.current().reason());
+        assertEquals(OptionalInt.of(2), FeatureLevels.unmetLevel(failure.command(), 1));
+        assertInstanceOf(Plan.Keep.class, web.plan());
+
+        PoolGeneration before = web.current();
+        web.unreachable.add(1);
+        assertEquals(0, web.commit().movement().moved());
+        assertEquals(
+                "connections of be1 released: its host is unreachable",
+                web.current().reason());
+        assertTrue(previous().lost().contains(1));
+        assertTrue(web.current().continuesHandover(before), "the handover's timers run on");
+        assertInstanceOf(Plan.Keep.class, web.plan());
+    }
+
+    @Test
+    void resetPoolReleasesAFailedMemberWithoutAHandover() {
+        set(OnFailure.RESET);
+        assertEquals(Retention.NONE, fail(1).command().retention());
+        assertEquals(0, web.current().handoverFrom());
+        assertFalse(keeps(1));
+    }
+
+    @Test
+    void memberThatIsAlreadyUnreachableStartsNoHandover() {
+        web.unreachable.add(1);
+        fail(1);
+        assertEquals(0, web.current().handoverFrom());
+    }
+
+    @Test
+    void recoveryAndASecondFailureKeepTheConnections() {
+        fail(1);
+        web.see(UP, 1);
+        web.flapping.add(1);
+        assertInstanceOf(Plan.Held.class, web.plan());
+        web.flapping.clear();
+        web.commit();
+        assertEquals(Retention.NONE, web.current().retention());
+        assertTrue(keeps(1));
+        fail(1);
+        assertTrue(keeps(1));
+    }
+
+    @Test
+    void releaseLastsUntilTheMemberServesAgain() {
+        web.drain(1);
+        web.commit();
+        web.unreachable.add(1);
+        web.commit();
+        web.unreachable.clear();
+        fail(2);
+        assertTrue(previous().lost().contains(1));
+        web.apply(Command.setMemberAdmin("web", "be1", AdminState.ENABLED));
+        web.commit();
+        assertFalse(previous().lost().contains(1));
+    }
+
+    @Test
+    void connectionsOutlastAnOutageOfAllMembers() {
+        fail(1);
+        fail(2, 3, 4);
+        assertEquals(Optional.empty(), previous().table());
+        web.apply(Command.CommitGeneration.repeating(web.current(), web.state.revision(), "five minutes")
+                .withRemembered(Remembered.EVERYTHING));
+        web.see(UP, 3);
+        web.commit();
+        assertTrue(IntStream.rangeClosed(1, 4).allMatch(this::keeps));
+    }
+
+    @Test
+    void memberThatDiesDuringAnOutageIsNoPreviousOwnerAfterwards() {
+        fail(1, 2, 3, 4);
+        web.unreachable.add(1);
+        web.commit();
+        web.see(UP, 3);
+        web.commit();
+        assertFalse(previous().table().orElseThrow().slotsByMember().getOrDefault(1, 0) > 0);
+        assertTrue(keeps(2));
+    }
+
+    @Test
+    void drainAndEnableOfAFailedMemberKeepItsConnections() {
+        web.drain(1);
+        web.commit();
+        web.see(DOWN, 1);
+        web.apply(Command.setMemberAdmin("web", "be1", AdminState.ENABLED));
+        fail(2);
+        web.drain(2);
+        fail(3);
+        assertTrue(keeps(1) && keeps(2));
+    }
+
+    @Test
+    void holdReleasesAFailedMemberAndResetsAServingOne() {
+        fail(1);
+        web.apply(new Command.HoldMember("web", "be1", Health.DOWN, 60_000, ""));
+        web.commit();
+        assertEquals(
+                "connections of be1 released: held down by an operator",
+                web.current().reason());
+        web.apply(new Command.HoldMember("web", "be2", Health.DOWN, 60_000, ""));
+        web.commit();
+        assertEquals(List.of(1, 2), List.copyOf(previous().lost()));
+    }
+
+    @Test
+    void deletionReleasesAFailedMember() {
+        fail(1);
+        web.apply(new Command.DeleteMember("web", "be1"));
+        fail(2);
+        assertEquals(List.of(1), List.copyOf(previous().lost()));
+    }
+
+    @Test
+    void changeToResetReleasesFailedMembersButNotDrainedOnes() {
+        web.drain(2);
+        fail(1, 2);
+        set(OnFailure.RESET);
+        web.commit();
+        assertFalse(keeps(1));
+        assertTrue(keeps(2));
+    }
+
+    @Test
+    void udpListenerMakesThePoolReset() {
+        listen(Protocol.TCP);
+        fail(1);
+        listen(Protocol.UDP);
+        fail(2);
+        assertEquals(List.of(1, 2), List.copyOf(previous().lost()));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void failedCheckReleasesADrainedMemberOnlyInAUdpPool(Protocol protocol) {
+        listen(protocol);
+        web.drain(1);
+        web.commit();
+        web.see(DOWN, 1);
+        assertEquals(protocol == Protocol.UDP, web.plan() instanceof Plan.Commit);
+    }
+
+    @ParameterizedTest
+    @EnumSource(OnFailure.class)
+    void drainedAndDeletedMembersAreReleasedWhenUnreachable(OnFailure value) {
+        set(value);
+        web.drain(1);
+        web.apply(new Command.DeleteMember("web", "be2"));
+        web.commit();
+        web.deleted.add(2);
+        web.see(DOWN, 1, 2);
+        assertInstanceOf(Plan.Keep.class, web.plan());
+        assertTrue(keeps(1) && keeps(2));
+        web.unreachable.addAll(List.of(1, 2));
+        web.commit();
+        assertEquals(List.of(1, 2), List.copyOf(previous().lost()));
+        assertTrue(previous().deleted().isEmpty());
+        assertInstanceOf(Plan.Keep.class, web.plan());
+    }
+
+    @Test
+    void nothingIsReleasedBelowTheFeatureLevel() {
+        PoolFixture old = PoolFixture.up(4);
+        old.apply(new Command.SetFeatureLevel(1));
+        old.drain(1);
+        old.commit();
+        old.unreachable.add(1);
+        assertInstanceOf(Plan.Keep.class, old.plan());
+    }
+
+    @Test
+    void snapshotHasTheOptionAndTheExceptions() {
+        fail(1, 2);
+        web.unreachable.add(2);
+        web.commit();
+        web.state = SnapshotCodec.fromWire(SnapshotCodec.toWire(web.state));
+        assertEquals(OnFailure.DRAIN, web.pool().onFailure());
+        assertEquals(Retention.of(List.of(1), List.of(2)), web.current().retention());
+    }
+}

@@ -1,0 +1,31 @@
+package io.quorumlb.lbctl.output;
+
+import io.quorumlb.proto.v1.OnFailure;
+
+/** Names, parses and explains the values of {@code --on-failure}. */
+public final class OnFailureText {
+    /** The values of the option. */
+    public static final String VALUES = "reset|drain";
+
+    /** The help of the option, without the default. */
+    public static final String HELP = "Effect of a failed health check on the member's established connections. With"
+            + " reset, they end at once, as a database failover needs. With drain, they stay until the member's host is"
+            + " unreachable; a pool that receives UDP always resets.";
+
+    private OnFailureText() {}
+
+    /** Returns for example {@code drain}. An unset value is {@code reset}. */
+    public static String name(int number) {
+        return number == OnFailure.ON_FAILURE_UNSPECIFIED_VALUE ? "reset" : EnumNames.lower(OnFailure.class, number);
+    }
+
+    /**
+     * Parses the option's value. Returns the default as unset, which every release accepts.
+     *
+     * @throws io.quorumlb.lbctl.run.CommandFailure if the value is unknown
+     */
+    public static OnFailure parse(String text) {
+        OnFailure value = EnumNames.parse(OnFailure.values(), text, "--on-failure");
+        return value == OnFailure.ON_FAILURE_RESET ? OnFailure.ON_FAILURE_UNSPECIFIED : value;
+    }
+}

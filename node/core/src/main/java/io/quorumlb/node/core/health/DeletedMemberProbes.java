@@ -1,0 +1,36 @@
+package io.quorumlb.node.core.health;
+
+import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.IdMap;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.plan.RetentionRules;
+import io.quorumlb.maglev.TableMember;
+import io.quorumlb.node.core.forwarding.SwitchIntents;
+import io.quorumlb.node.core.install.state.BuiltTable;
+import io.quorumlb.node.core.state.StepContext;
+import java.util.Optional;
+
+/** Selects the deleted members that are still probed: those that keep connections in a handover. */
+final class DeletedMemberProbes {
+    private DeletedMemberProbes() {}
+
+    /** Returns them by ID, as retired members. The configuration may no longer have them. */
+    static IdMap<Member> members(StepContext step) {
+        IdMap<Member> members = IdMap.empty();
+        if (step.log.cluster().featureLevel() >= RetentionRules.LEVEL) {
+            for (BuiltTable table : step.datapath.built().values()) {
+                for (TableMember deleted : table.previousOwners().deleted().values()) {
+                    Optional<Member> member = member(step, table.generation().poolId(), deleted);
+                    members = member.isPresent() ? members.with(deleted.id(), member.get()) : members;
+                }
+            }
+        }
+        return members;
+    }
+
+    private static Optional<Member> member(StepContext step, int poolId, TableMember deleted) {
+        return SwitchIntents.segment(step, deleted)
+                .map(segment -> new Member(
+                        deleted.id(), poolId, segment.id(), "deleted", deleted.key(), 0, AdminState.RETIRED));
+    }
+}
