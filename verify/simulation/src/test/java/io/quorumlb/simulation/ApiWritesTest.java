@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class ApiWritesTest {
     private static final int WORLDS = 5;
+    private static final int WORLDS_EXTRA = 20;
     private static final int WORLDS_LONG = 100;
 
     /** Returns the first worlds with faults of any kind from a seed on. */
@@ -47,7 +48,10 @@ class ApiWritesTest {
     void everyWriteRpcSucceedsAndEveryInvariantHolds() {
         SortedSet<String> missing = new TreeSet<>();
         WriteRpcs.ALL.forEach(method -> missing.add(method.getName()));
-        requireInvariants(worlds(3, WORLDS), ApiClients.random(missing::remove));
+        // Some RPCs succeed only in rare states, and every change to the product shifts what a seed draws.
+        requireInvariants(
+                Stream.concat(worlds(3, WORLDS), worlds(100, WORLDS_EXTRA).takeWhile(_ -> !missing.isEmpty())),
+                ApiClients.random(missing::remove));
         assertEquals(Set.of(), missing, "write RPCs that no simulated client completed");
     }
 
