@@ -56,6 +56,8 @@ final class RunbookIT {
             Pattern.compile("lbctl cluster slot-function .*"),
             // needs the files of lbnode init; packaging/test-flat runs it
             Pattern.compile("lbctl ca renew /etc/quorumlb/ca/.*"),
+            // needs a direct pool; the tests of lbctl cover it
+            Pattern.compile("lbctl pool member-setup \\S+ --vip .*"),
             // never ends
             Pattern.compile("lbctl watch"),
             // would point this node's lbctl at another cluster
