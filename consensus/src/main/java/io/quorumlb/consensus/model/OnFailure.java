@@ -1,6 +1,6 @@
 package io.quorumlb.consensus.model;
 
-/** What happens to the established connections of a member that fails its health check. */
+/** The effect of a failed health check on a member's established connections. */
 public enum OnFailure {
     /** They are reset at once. */
     RESET,

@@ -18,7 +18,7 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the handlers for owned VIPs have in common. */
+/** Helper methods that the handlers for owned VIPs share. */
 final class Vips {
     private static final int NAMES_MAX = 3;
 
