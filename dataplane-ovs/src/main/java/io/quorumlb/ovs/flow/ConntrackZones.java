@@ -1,5 +1,8 @@
 package io.quorumlb.ovs.flow;
 
+import java.util.List;
+import java.util.stream.IntStream;
+
 /**
  * The conntrack zones that a node uses. Zones are local to a switch and appear in no message between nodes, so the
  * nodes of a cluster may differ in them.
@@ -7,6 +10,9 @@ package io.quorumlb.ovs.flow;
 public sealed interface ConntrackZones {
     /** The highest zone that Open vSwitch has. */
     int ZONE_MAX = 65_535;
+
+    /** The number of zones over which the userspace datapath spreads the connection table; a power of two. */
+    int SHARDS = 32;
 
     /** Returns the zone of a pool's TCP connections. */
     int tcp(int poolId);
@@ -38,6 +44,22 @@ public sealed interface ConntrackZones {
     /** Returns the zone of the UDP flows that a listener's connection rate limit has admitted. */
     default int admitted() {
         return clientSide() - 2;
+    }
+
+    /** Returns the zone of the connection table's entries for replies, which each switch derives by itself. */
+    default int replies() {
+        return clientSide() - 3;
+    }
+
+    /**
+     * Returns the zones of the connection table, which are consecutive and aligned to their number. The userspace
+     * datapath stops forwarding while it lists a zone, so it gets many small ones. Linux lists all zones at once.
+     */
+    default List<Integer> table(DatapathType datapath) {
+        int first = (replies() - SHARDS) / SHARDS * SHARDS;
+        return IntStream.range(first, first + (datapath == DatapathType.NETDEV ? SHARDS : 1))
+                .boxed()
+                .toList();
     }
 
     /** Returns true if the node may use and flush the zone. */
@@ -81,15 +103,15 @@ public sealed interface ConntrackZones {
     }
 
     /**
-     * A configured range: three zones for shared member ports, two for each pool ID, and at the end three for rate
-     * limits and source NAT. IDs beyond the range wrap around, so two pools can share their zones.
+     * A configured range: three zones for shared member ports, two for each pool ID, and at the end those of the
+     * connection table, rate limits and source NAT. IDs beyond the range wrap around, so two pools can share their zones.
      *
      * @param first lowest zone, at least 1
      * @param last highest zone, at most 65535
      */
     record Range(int first, int last) implements ConntrackZones {
         private static final int SHARED_PORT_ZONES = 3;
-        private static final int TRAILING_ZONES = 3;
+        private static final int TRAILING_ZONES = 3 + 2 * SHARDS;
         private static final int SIZE_MIN = 100;
 
         /** Checks the bounds and the size. */

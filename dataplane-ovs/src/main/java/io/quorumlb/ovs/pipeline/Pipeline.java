@@ -108,6 +108,7 @@ public final class Pipeline {
                 && before.slotFunction() == after.slotFunction()
                 && before.zones().equals(after.zones())
                 && before.segmentClients() == after.segmentClients()
+                && before.replication().equals(after.replication())
                 && before.probes().equals(after.probes())
                 && before.pools().size() == after.pools().size();
         SortedSet<Integer> changed = new TreeSet<>();

@@ -12,6 +12,9 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.connection.ListenerHandover;
+import io.quorumlb.ovs.connection.PoolTracking;
+import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import java.util.Collections;
@@ -39,6 +42,7 @@ import java.util.TreeSet;
  * @param segmentClients whether hosts in the segments that call a VIP are served or rejected; otherwise their packets
  *     are dropped, as the released flows do
  * @param probes the paths of health checks to VIPs; empty if there are none
+ * @param replication how the connection table is replicated; empty while the cluster uses the released flows
  */
 public record SwitchIntent(
         Port uplink,
@@ -51,7 +55,8 @@ public record SwitchIntent(
         DatapathType datapath,
         ConntrackZones zones,
         boolean segmentClients,
-        Optional<VipProbes> probes) {
+        Optional<VipProbes> probes,
+        Optional<Replication> replication) {
     public SwitchIntent {
         routers = Collections.unmodifiableSortedSet(new TreeSet<>(routers));
         nextHops = Collections.unmodifiableSortedMap(new TreeMap<>(nextHops));
@@ -81,6 +86,7 @@ public record SwitchIntent(
                 datapath,
                 new ConntrackZones.ByPoolId(),
                 false,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -97,13 +103,25 @@ public record SwitchIntent(
                 datapath,
                 other,
                 segmentClients,
-                probes);
+                probes,
+                replication);
     }
 
     /** Returns this intent with another slot function. */
     public SwitchIntent withSlotFunction(SlotFunction other) {
         return new SwitchIntent(
-                uplink, nextHops, segments, listeners, pools, routers, other, datapath, zones, segmentClients, probes);
+                uplink,
+                nextHops,
+                segments,
+                listeners,
+                pools,
+                routers,
+                other,
+                datapath,
+                zones,
+                segmentClients,
+                probes,
+                replication);
     }
 
     /** Returns this intent with other segments. */
@@ -119,7 +137,8 @@ public record SwitchIntent(
                 datapath,
                 zones,
                 segmentClients,
-                probes);
+                probes,
+                replication);
     }
 
     /** Returns this intent with other listeners and pools. */
@@ -135,7 +154,8 @@ public record SwitchIntent(
                 datapath,
                 zones,
                 segmentClients,
-                probes);
+                probes,
+                replication);
     }
 
     /** Returns this intent with other probe paths. */
@@ -151,7 +171,25 @@ public record SwitchIntent(
                 datapath,
                 zones,
                 segmentClients,
-                other);
+                other,
+                replication);
+    }
+
+    /** Returns this intent with a replicated connection table. */
+    public SwitchIntent with(Replication other) {
+        return new SwitchIntent(
+                uplink,
+                nextHops,
+                segments,
+                listeners,
+                pools,
+                routers,
+                slotFunction,
+                datapath,
+                zones,
+                segmentClients,
+                probes,
+                Optional.of(other));
     }
 
     /** Returns the pool with this ID, if it is served. */
@@ -329,6 +367,7 @@ public record SwitchIntent(
      * @param connectionRate the limit on new connections per second at this node; 0 for none
      * @param forwarding the configured mode of its pool. While the pool is not served, it keeps the mode's shared flows
      *     installed for the pool's old flows
+     * @param handover present while the listener's older connections take another way to their slots
      */
     public record ServedListener(
             int id,
@@ -340,7 +379,8 @@ public record SwitchIntent(
             Optional<Integer> fallback,
             boolean remembered,
             int connectionRate,
-            Forwarding forwarding) {
+            Forwarding forwarding,
+            Optional<ListenerHandover> handover) {
         /** Creates a listener without a connection rate limit. */
         public ServedListener(
                 int id,
@@ -351,19 +391,35 @@ public record SwitchIntent(
                 EmptyPolicy whenEmpty,
                 Optional<Integer> fallback,
                 boolean remembered) {
-            this(id, poolId, vip, traffic, hash, whenEmpty, fallback, remembered, 0, Forwarding.NAT);
+            this(id, poolId, vip, traffic, hash, whenEmpty, fallback, remembered, 0, Forwarding.NAT, Optional.empty());
         }
 
         /** Returns this listener with another connection rate limit. */
         public ServedListener withConnectionRate(int perSecond) {
             return new ServedListener(
-                    id, poolId, vip, traffic, hash, whenEmpty, fallback, remembered, perSecond, forwarding);
+                    id, poolId, vip, traffic, hash, whenEmpty, fallback, remembered, perSecond, forwarding, handover);
         }
 
         /** Returns this listener with another configured mode. */
         public ServedListener with(Forwarding mode) {
             return new ServedListener(
-                    id, poolId, vip, traffic, hash, whenEmpty, fallback, remembered, connectionRate, mode);
+                    id, poolId, vip, traffic, hash, whenEmpty, fallback, remembered, connectionRate, mode, handover);
+        }
+
+        /** Returns this listener with a handover. */
+        public ServedListener with(ListenerHandover other) {
+            return new ServedListener(
+                    id,
+                    poolId,
+                    vip,
+                    traffic,
+                    hash,
+                    whenEmpty,
+                    fallback,
+                    remembered,
+                    connectionRate,
+                    forwarding,
+                    Optional.of(other));
         }
 
         /** Returns true if the listener matches UDP packets. */
@@ -373,9 +429,11 @@ public record SwitchIntent(
                     .isEmpty();
         }
 
-        /** Returns true if the pool is the listener's own pool or its fallback pool. */
+        /** Returns true if the pool is the listener's own pool or its fallback pool, or keeps connections of it. */
         public boolean reaches(int pool) {
-            return poolId == pool || fallsBackTo(pool);
+            return poolId == pool
+                    || fallsBackTo(pool)
+                    || (handover.isPresent() && handover.get().pools().contains(pool));
         }
 
         /** Returns true if the pool is the listener's fallback pool. */
@@ -402,8 +460,9 @@ public record SwitchIntent(
      * @param members all members of the generation, eligible or not, so that replies of drained members still pass
      * @param failOpen slot to member over all enabled members; present if a listener needs it
      * @param status whether its listeners use its slots
-     * @param handover the connection handover state; empty if the pool does not use conntrack
+     * @param handover the state of the released handover flows; empty if the pool does not use them
      * @param forwarding how packets reach the members
+     * @param tracking the pool's state in the replicated connection table; empty if it uses the released flows
      */
     public record ServedPool(
             int id,
@@ -414,7 +473,8 @@ public record SwitchIntent(
             Optional<SlotTable> failOpen,
             PoolStatus status,
             Optional<Handover> handover,
-            Forwarding forwarding) {
+            Forwarding forwarding,
+            Optional<PoolTracking> tracking) {
         public ServedPool {
             members = List.copyOf(members);
         }
@@ -429,7 +489,7 @@ public record SwitchIntent(
                 Optional<SlotTable> failOpen,
                 PoolStatus status,
                 Optional<Handover> handover) {
-            this(id, generation, digest, table, members, failOpen, status, handover, Forwarding.NAT);
+            this(id, generation, digest, table, members, failOpen, status, handover, Forwarding.NAT, Optional.empty());
         }
 
         /** Returns the handover that the slot flows implement. Source NAT tracks every connection and needs none. */
@@ -439,7 +499,7 @@ public record SwitchIntent(
 
         /** Returns this pool with another forwarding mode. */
         public ServedPool with(Forwarding other) {
-            return new ServedPool(id, generation, digest, table, members, failOpen, status, handover, other);
+            return new ServedPool(id, generation, digest, table, members, failOpen, status, handover, other, tracking);
         }
 
         /** Returns this pool with other members. The connections of removed members are released. */
@@ -456,13 +516,29 @@ public record SwitchIntent(
                     failOpen,
                     status,
                     removed.isEmpty() ? handover : handover.map(slots -> slots.without(removed, table)),
-                    forwarding);
+                    forwarding,
+                    tracking);
         }
 
         /** Returns this pool with a handover. */
         public ServedPool with(Handover slots) {
             return new ServedPool(
-                    id, generation, digest, table, members, failOpen, status, Optional.of(slots), forwarding);
+                    id, generation, digest, table, members, failOpen, status, Optional.of(slots), forwarding, tracking);
+        }
+
+        /** Returns this pool with the replicated connection table instead of the released handover flows. */
+        public ServedPool with(PoolTracking other) {
+            return new ServedPool(
+                    id,
+                    generation,
+                    digest,
+                    table,
+                    members,
+                    failOpen,
+                    status,
+                    Optional.empty(),
+                    forwarding,
+                    Optional.of(other));
         }
     }
 

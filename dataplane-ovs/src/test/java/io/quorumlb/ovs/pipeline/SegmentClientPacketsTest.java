@@ -27,6 +27,7 @@ import io.quorumlb.testing.Namespace;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
@@ -113,7 +114,8 @@ public class SegmentClientPacketsTest {
                 released.datapath(),
                 released.zones(),
                 true,
-                released.probes());
+                released.probes(),
+                Optional.empty());
     }
 
     private static String call(Namespace from, String kind, IpAddress source, IpAddress vip, int port) {

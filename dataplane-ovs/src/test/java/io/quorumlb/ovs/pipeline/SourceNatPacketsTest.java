@@ -291,7 +291,8 @@ public class SourceNatPacketsTest {
                 Optional.of(full.table()),
                 PoolStatus.EMPTY,
                 full.handover(),
-                Forwarding.SOURCE_NAT);
+                Forwarding.SOURCE_NAT,
+                Optional.empty());
         ServedPool fallback = FlatFixture.pool(8, Forwarding.SOURCE_NAT, family, PORT, 3);
         Function<EmptyPolicy, SwitchIntent> with = policy -> FlatFixture.intent(
                 1,

@@ -141,7 +141,8 @@ public final class SwitchIntents {
                 FailOpenTable.table(step.log.cluster(), generation, before),
                 step.log.cluster().empty(generation.poolId()) ? PoolStatus.EMPTY : PoolStatus.SERVING,
                 Optional.of(handover(table, retired)),
-                step.log.cluster().model().forwardingOf(generation.poolId()));
+                step.log.cluster().model().forwardingOf(generation.poolId()),
+                Optional.empty());
     }
 
     /**
@@ -267,7 +268,8 @@ public final class SwitchIntents {
                 step.settings.datapath(),
                 step.settings.conntrackZones(),
                 step.log.cluster().featureLevel() >= SEGMENT_CLIENTS_LEVEL,
-                VipProbePaths.desired(step, snapshot, segments)));
+                VipProbePaths.desired(step, snapshot, segments),
+                Optional.empty()));
     }
 
     private static ServedListener served(Model model, Listener listener) {
@@ -281,7 +283,8 @@ public final class SwitchIntents {
                 model.fallbackOf(listener).map(Pool::id),
                 listener.affinity() == Affinity.REMEMBERED,
                 listener.connectionRate(),
-                model.forwardingOf(listener.poolId()));
+                model.forwardingOf(listener.poolId()),
+                Optional.empty());
     }
 
     /** Returns the attachment's ports and addresses; empty while the switch or the kernel lacks them. */

@@ -1,0 +1,73 @@
+package io.quorumlb.ovs.connection;
+
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Protocol;
+
+/**
+ * An entry of the connection table: a conntrack entry from a client to a VIP, without translation.
+ *
+ * <p>The mark holds the member ID and the flags. The label holds the listener ID (bits 0-15), the pool ID (16-31) and a
+ * detail (32-63): the epoch of the handover or, with source NAT, the source address. Source NAT also stores the
+ * client's MAC address (64-111) and the source port (112-127).
+ *
+ * @param mark the conntrack mark
+ * @param labelHigh bits 64-127 of the conntrack label
+ * @param labelLow bits 0-63 of the conntrack label
+ */
+public record ConnectionEntry(
+        Protocol protocol,
+        IpAddress client,
+        int clientPort,
+        IpAddress vip,
+        int vipPort,
+        int mark,
+        long labelHigh,
+        long labelLow) {
+    /** The width of the member ID in the mark. */
+    public static final int MEMBER_BITS = 24;
+
+    /** In the mark: the handshake is complete, or the entry is a UDP flow. */
+    public static final int ESTABLISHED = 1 << 31;
+
+    /** In the mark: the connection has ended, and the entry expires soon. */
+    public static final int CLOSED = 1 << 30;
+
+    /** In the mark: this switch has forwarded a packet of the connection since a peer last sent a copy of it. */
+    public static final int CARRIED = 1 << 29;
+
+    /** In the mark: this switch has counted the connection for its draining member. */
+    public static final int COUNTED = 1 << 28;
+
+    /** The lowest label bit of the pool ID. */
+    public static final int POOL_OFFSET = 16;
+
+    /** The lowest label bit of the detail. */
+    public static final int DETAIL_OFFSET = 32;
+
+    /** The lowest label bit of the client's MAC address. */
+    public static final int CLIENT_MAC_OFFSET = 64;
+
+    /** The lowest label bit of the source port. */
+    public static final int SOURCE_PORT_OFFSET = 112;
+
+    public int member() {
+        return mark & ((1 << MEMBER_BITS) - 1);
+    }
+
+    /** Returns true if the mark has the flag. */
+    public boolean is(int flag) {
+        return (mark & flag) != 0;
+    }
+
+    public int listener() {
+        return (int) labelLow & 0xffff;
+    }
+
+    public int pool() {
+        return (int) (labelLow >>> POOL_OFFSET) & 0xffff;
+    }
+
+    public int detail() {
+        return (int) (labelLow >>> DETAIL_OFFSET);
+    }
+}

@@ -1,0 +1,22 @@
+package io.quorumlb.ovs.connection;
+
+/** What a copy of a connection tells its receiver. */
+public enum CopyKind {
+    /** The connection is established. The copy replaces any entry. */
+    OPEN(1),
+    /** The connection has ended. The entry expires soon. */
+    CLOSE(2),
+    /** The connection was established when a controller read it. The copy never replaces newer knowledge. */
+    RESTORE(3);
+
+    private final int code;
+
+    CopyKind(int code) {
+        this.code = code;
+    }
+
+    /** Returns the value of the frame's service index. */
+    public int code() {
+        return code;
+    }
+}

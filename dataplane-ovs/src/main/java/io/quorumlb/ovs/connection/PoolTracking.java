@@ -1,0 +1,40 @@
+package io.quorumlb.ovs.connection;
+
+import io.quorumlb.maglev.SlotTable;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * What the connection table needs to know about a pool.
+ *
+ * @param epoch identifies the pool's handover, 1..65535; 0 outside a handover. A TCP entry counts only in the epoch in
+ *     which it was made
+ * @param previousOwners for each tracked slot, the member that keeps the connections without an entry; no owner for
+ *     the other slots. It may have more slots than the pool's table, never fewer
+ * @param learning the tracked slots in which a UDP flow without an entry also counts as older than the change
+ * @param lostTcp the members whose TCP connections go to the slot's owner
+ * @param lostUdp the members whose UDP flows go to the slot's owner
+ */
+public record PoolTracking(
+        int epoch,
+        Optional<SlotTable> previousOwners,
+        SortedSet<Integer> learning,
+        SortedSet<Integer> lostTcp,
+        SortedSet<Integer> lostUdp) {
+    /** A pool without a handover and without failed members. */
+    public static final PoolTracking IDLE =
+            new PoolTracking(0, Optional.empty(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+
+    public PoolTracking {
+        learning = Collections.unmodifiableSortedSet(new TreeSet<>(learning));
+        lostTcp = Collections.unmodifiableSortedSet(new TreeSet<>(lostTcp));
+        lostUdp = Collections.unmodifiableSortedSet(new TreeSet<>(lostUdp));
+    }
+
+    /** Returns the previous owner of a slot, or {@link SlotTable#NO_OWNER} if the slot is not tracked. */
+    public int previousOwner(int slot) {
+        return previousOwners.map(table -> table.owner(slot)).orElse(SlotTable.NO_OWNER);
+    }
+}

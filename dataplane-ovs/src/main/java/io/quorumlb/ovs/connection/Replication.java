@@ -1,0 +1,40 @@
+package io.quorumlb.ovs.connection;
+
+import io.quorumlb.net.MacAddress;
+import java.util.List;
+
+/**
+ * How a switch exchanges copies of connections with the other nodes.
+ *
+ * @param tag the cluster's random tag, without which a copy is not accepted
+ * @param receivers one path to each other node
+ * @param senders every path on which copies are accepted; a node may have several
+ * @param filling true while the table lacks entries that a peer is about to supply. The switch then drops the packets
+ *     of unknown connections instead of guessing their member
+ */
+public record Replication(long tag, List<Peer> receivers, List<Peer> senders, boolean filling) {
+    public Replication {
+        receivers = List.copyOf(receivers);
+        senders = List.copyOf(senders);
+    }
+
+    /**
+     * A path to another node on a common link.
+     *
+     * @param port the OpenFlow port towards the link
+     * @param local this node's MAC address on the link
+     * @param remote the other node's MAC address on the link
+     */
+    public record Peer(int port, MacAddress local, MacAddress remote) {}
+
+    /** Returns this replication with another fill state. */
+    public Replication withFilling(boolean other) {
+        return new Replication(tag, receivers, senders, other);
+    }
+
+    /** Omits the tag, which must not reach a log. */
+    @Override
+    public String toString() {
+        return "Replication[receivers=%s, senders=%s, filling=%b]".formatted(receivers, senders, filling);
+    }
+}
