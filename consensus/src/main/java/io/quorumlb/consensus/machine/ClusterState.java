@@ -12,6 +12,7 @@ import io.quorumlb.consensus.model.SlotHashing;
 import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.consensus.ownership.VipOwner;
+import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.revision.Configuration;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -48,6 +50,7 @@ import java.util.TreeSet;
  *     treats an entry that a released version knows must be conditional on this level
  * @param revisions the recent configuration changes, each with its reverse delta
  * @param ownership the owners of the VIPs inside segments, and the nodes' MAC addresses
+ * @param handovers the state of the replicated connection table
  */
 @RecordBuilder
 public record ClusterState(
@@ -63,7 +66,8 @@ public record ClusterState(
         Timers timers,
         int featureLevel,
         RevisionHistory revisions,
-        Ownership ownership)
+        Ownership ownership,
+        Handovers handovers)
         implements ClusterStateBuilder.With {
     /** The number of generations retained per pool. */
     public static final int HISTORY_MAX = 64;
@@ -96,7 +100,8 @@ public record ClusterState(
                 Timers.none(),
                 0,
                 RevisionHistory.none(),
-                Ownership.NONE);
+                Ownership.NONE,
+                Handovers.NONE);
     }
 
     /** Returns the current generation of a pool; empty before its first. */
@@ -229,6 +234,19 @@ public record ClusterState(
                 .filter(_ -> empty(listener.poolId()))
                 .map(Pool::id)
                 .orElse(listener.poolId());
+    }
+
+    /** Returns the tag of the replicated connection table; empty while the cluster uses the released flows. */
+    public OptionalLong connectionTag() {
+        return handovers.tag() == 0 ? OptionalLong.empty() : OptionalLong.of(handovers.tag());
+    }
+
+    /**
+     * Returns the IDs of the listeners that reach a pool, as their own pool, their fallback pool or a former pool in a
+     * handover. The listener that has reached it for the longest time comes first.
+     */
+    public List<Integer> listenerOrder(int poolId) {
+        return model.listenersReaching(poolId).stream().map(Listener::id).toList();
     }
 
     /** Returns the owners of the VIPs inside segments. A VIP is absent until the leader has assigned it. */

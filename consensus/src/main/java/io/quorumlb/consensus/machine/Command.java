@@ -399,6 +399,20 @@ public sealed interface Command {
     record SetFeatureLevel(int level) implements Command {}
 
     /**
+     * Turns the replicated connection table on. Rejected if the cluster has a tag already. The configuration revision
+     * does not change.
+     *
+     * @param tag random and not 0; switches accept only copies of connections that carry it
+     */
+    record SetConnectionTag(long tag) implements Command {
+        /** Omits the tag, which must not reach a log. */
+        @Override
+        public String toString() {
+            return "SetConnectionTag";
+        }
+    }
+
+    /**
      * A client's write, with its request ID and preconditions.
      *
      * @param origin the request ID, preconditions and audit information

@@ -79,6 +79,7 @@ public final class StateMachine {
             case Command.SetSlotFunction(var function) ->
                 new ApplyResult(state.with(function), new Outcome.Done(0, state.revision()));
             case Command.SetFeatureLevel(int level) -> raiseFeatureLevel(state, level);
+            case Command.SetConnectionTag(long tag) -> HandoverCommands.setTag(state, tag);
             case Command.SetService set -> NodeServiceCommands.set(state, set);
             case Command.BootstrapCluster bootstrap -> MembershipCommands.bootstrap(state, bootstrap);
             case Command.SetNode set -> MembershipCommands.set(state, set);

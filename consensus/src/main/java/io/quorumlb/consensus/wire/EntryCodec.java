@@ -76,6 +76,7 @@ public final class EntryCodec {
             case Command.SetSlotFunction(var function) ->
                 entry.setSetSlotFunction(WireEnums.SLOT_FUNCTION.toWire(function));
             case Command.SetFeatureLevel(int level) -> entry.setSetFeatureLevel(level);
+            case Command.SetConnectionTag(long tag) -> entry.setSetConnectionTag(tag);
             case Command.OverrideGuards(String pool, var override) ->
                 entry.setOverrideGuards(
                         OverrideGuards.newBuilder().setPool(pool).setOverride(GuardCodec.toWire(override)));
@@ -198,6 +199,7 @@ public final class EntryCodec {
                         WireEnums.SLOT_FUNCTION.fromWire("set_slot_function", entry.getSetSlotFunction()));
             case SET_FEATURE_LEVEL ->
                 new Command.SetFeatureLevel(FeatureLevels.requireSupported(entry.getSetFeatureLevel()));
+            case SET_CONNECTION_TAG -> new Command.SetConnectionTag(entry.getSetConnectionTag());
             case OVERRIDE_GUARDS ->
                 new Command.OverrideGuards(
                         entry.getOverrideGuards().getPool(),

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.SlotHashing;
+import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
 import io.quorumlb.consensus.pool.Retention;
@@ -57,6 +58,7 @@ public final class SnapshotCodec {
                         SnapshotEmptyPool.newBuilder().setPoolId(pool).setSince(generation)));
         message.addAllMovedGateways(EntryCodec.toWire(state.movedGateways()));
         OwnershipCodec.toWire(state.ownership(), message);
+        message.setConnectionTag(state.handovers().tag());
         OriginCodec.toWire(state.requests(), message);
         message.addAllTimers(TimersCodec.toWire(state.timers()));
         message.addAllRevisions(RevisionCodec.toWire(state.revisions()));
@@ -104,7 +106,8 @@ public final class SnapshotCodec {
                 TimersCodec.fromWire(message.getTimersList()),
                 featureLevel,
                 RevisionCodec.fromWire(message.getRevisionsList()),
-                OwnershipCodec.fromWire(message));
+                OwnershipCodec.fromWire(message),
+                new Handovers(message.getConnectionTag()));
     }
 
     /** Decodes objects and indexes them by ID; rejects duplicate IDs. */

@@ -46,6 +46,7 @@ public final class RandomCommands {
     private final SplittableRandom upgrading;
     private final SplittableRandom updating;
     private final SplittableRandom owning;
+    private final SplittableRandom tracking;
     private final RandomObjects updateValues;
     private final RandomObjects objects;
     private final RandomGenerations generations;
@@ -59,6 +60,7 @@ public final class RandomCommands {
         updateValues = new RandomObjects(updating, updating, new SplittableRandom(seed + 4_000_000));
         objects = new RandomObjects(random, labelling, new SplittableRandom(seed + 5_000_000));
         owning = new SplittableRandom(seed + 40_000_000);
+        tracking = new SplittableRandom(seed + 50_000_000);
         generations = new RandomGenerations(random, upgrading, objects);
     }
 
@@ -93,6 +95,8 @@ public final class RandomCommands {
             when updating.nextInt(4) == 0 ->
                 new Command.UpdateMember(pool, member, Patch.copying(someOf(MemberFields.ALL), updateValues.member()));
             case Command.UpdateMember _ when owning.nextInt(6) == 0 -> ownership(state);
+            case Command.UpdatePool _
+            when tracking.nextInt(4) == 0 -> new Command.SetConnectionTag(tracking.nextLong());
             default -> command;
         };
     }

@@ -16,6 +16,7 @@ import io.quorumlb.consensus.model.SlotHashing;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.ownership.Ownership;
+import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.revision.RevisionHistory;
 import io.quorumlb.consensus.revision.Timers;
 import io.quorumlb.maglev.HashAlgoVersion;
@@ -106,7 +107,8 @@ final class GossipTrafficBench {
                 Timers.none(),
                 0,
                 RevisionHistory.none(),
-                Ownership.NONE);
+                Ownership.NONE,
+                Handovers.NONE);
     }
 
     private void send(NodeId from, NodeId to, GossipMessage message) {
