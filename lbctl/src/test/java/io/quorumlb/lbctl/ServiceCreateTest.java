@@ -180,6 +180,25 @@ class ServiceCreateTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "--tcp-idle-timeout 1d --udp-idle-timeout 10s --affinity-timeout 18h, 86400000, 10000, 64800000",
+        "--tcp-idle-timeout 60m --udp-idle-timeout 1m --affinity-timeout 0, 0, 0, 0"
+    })
+    void timeoutsAreSentUnlessTheyAreTheDefaults(String arguments, int tcp, int udp, int affinity) {
+        try (var node = node(2, segment("lan", "192.0.2.0/24", ""))) {
+            node.answers("Apply", created(4));
+            CommandResult.at(node, CREATE + "192.0.2.21 " + arguments).endsWith(ExitCode.SUCCESS);
+            var pool = applied(node).getLast().getSite().getPools(0);
+            assertEquals(
+                    List.of(tcp, udp, affinity),
+                    List.of(
+                            pool.getTcpIdleTimeoutMillis(),
+                            pool.getUdpIdleTimeoutMillis(),
+                            pool.getAffinityTimeoutMillis()));
+        }
+    }
+
     @Test
     void memberWithoutOneFittingSegmentIsRejectedWithTheRemedy() {
         try (var none = node(2);
@@ -228,6 +247,9 @@ class ServiceCreateTest {
         CREATE + "192.0.2.21, Pool.forwarding",
         "pool create web --forwarding direct, Pool.forwarding",
         "pool create web --on-failure drain, Pool.on_failure",
+        "pool create web --tcp-idle-timeout 2h, Pool.tcp_idle_timeout_millis",
+        "pool create web --udp-idle-timeout 5m, Pool.udp_idle_timeout_millis",
+        "pool create web --affinity-timeout 5m, Pool.affinity_timeout_millis",
         "pool create web --probe-address member, HealthMonitor.address",
         "listener create web 192.0.2.50:80 --pool web --connection-rate 9, Listener.max_new_connections_per_second",
         "segment create lan 192.0.2.0/24 --router 192.0.2.1, Segment.router"

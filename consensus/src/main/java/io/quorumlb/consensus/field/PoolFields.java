@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.net.Forwarding;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,6 +28,12 @@ public final class PoolFields {
             new ObjectField<>("forwarding", "forwarding mode", Pool::forwarding, Pool::withForwarding);
     public static final ObjectField<Pool, OnFailure> ON_FAILURE =
             new ObjectField<>("on_failure", "on-failure", Pool::onFailure, Pool::withOnFailure);
+    public static final ObjectField<Pool, Duration> TCP_IDLE_TIMEOUT = new ObjectField<>(
+            "tcp_idle_timeout_millis", "TCP idle timeout", Pool::tcpIdleTimeout, Pool::withTcpIdleTimeout);
+    public static final ObjectField<Pool, Duration> UDP_IDLE_TIMEOUT = new ObjectField<>(
+            "udp_idle_timeout_millis", "UDP idle timeout", Pool::udpIdleTimeout, Pool::withUdpIdleTimeout);
+    public static final ObjectField<Pool, Optional<Duration>> AFFINITY_TIMEOUT = new ObjectField<>(
+            "affinity_timeout_millis", "affinity timeout", Pool::affinityTimeout, Pool::withAffinityTimeout);
 
     public static final ObjectField<Pool, Labels> LABELS = new ObjectField<>(
             "labels",
@@ -35,8 +42,17 @@ public final class PoolFields {
             (pool, labels) -> pool.withMeta(pool.meta().withLabels(labels)));
 
     /** All fields, in the order in which an update applies them. */
-    public static final List<ObjectField<Pool, ?>> ALL =
-            List.of(MONITOR, GUARDS, MIN_ELIGIBLE, FOLLOW, FORWARDING, ON_FAILURE, LABELS);
+    public static final List<ObjectField<Pool, ?>> ALL = List.of(
+            MONITOR,
+            GUARDS,
+            MIN_ELIGIBLE,
+            FOLLOW,
+            FORWARDING,
+            ON_FAILURE,
+            TCP_IDLE_TIMEOUT,
+            UDP_IDLE_TIMEOUT,
+            AFFINITY_TIMEOUT,
+            LABELS);
 
     private PoolFields() {}
 }

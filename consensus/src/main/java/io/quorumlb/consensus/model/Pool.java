@@ -6,6 +6,7 @@ import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.Forwarding;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -25,6 +26,9 @@ import java.util.Optional;
  * @param upgrade a requested algorithm or slot count that is not in use yet
  * @param forwarding the forwarding mode
  * @param onFailure the effect of a failed health check on established connections
+ * @param tcpIdleTimeout the minimum time for which a silent TCP connection keeps its member; see {@link PoolTimeout}
+ * @param udpIdleTimeout the same for a UDP flow
+ * @param affinityTimeout the time for which a silent client keeps its member; empty without client affinity
  * @param meta labels and the revision of the last change
  */
 @RecordBuilder
@@ -42,15 +46,21 @@ public record Pool(
         Optional<PoolUpgrade> upgrade,
         Forwarding forwarding,
         OnFailure onFailure,
+        Duration tcpIdleTimeout,
+        Duration udpIdleTimeout,
+        Optional<Duration> affinityTimeout,
         ObjectMeta meta)
         implements ConfigObject, PoolBuilder.With {
     /** The maximum of {@link #minEligible}. */
     public static final int MIN_ELIGIBLE_MAX = 65_535;
 
-    /** Validates the name, the slot count and {@code minEligible}. */
+    /** Validates the name, the slot count, the timeouts and {@code minEligible}. */
     public Pool {
         ObjectName.require("pool name", name);
         SlotTable.requireSlots(slots);
+        PoolTimeout.TCP_IDLE.require(tcpIdleTimeout);
+        PoolTimeout.UDP_IDLE.require(udpIdleTimeout);
+        affinityTimeout.ifPresent(PoolTimeout.AFFINITY::require);
         if (minEligible < 1 || minEligible > MIN_ELIGIBLE_MAX) {
             throw new IllegalArgumentException(
                     "min_eligible %d of pool '%s' is outside 1..%d".formatted(minEligible, name, MIN_ELIGIBLE_MAX));
@@ -73,6 +83,9 @@ public record Pool(
                 Optional.empty(),
                 Forwarding.NAT,
                 OnFailure.RESET,
+                PoolTimeout.TCP_IDLE_DEFAULT,
+                PoolTimeout.UDP_IDLE_DEFAULT,
+                Optional.empty(),
                 ObjectMeta.NONE);
     }
 

@@ -7,9 +7,11 @@ import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolGuards;
+import io.quorumlb.consensus.model.PoolTimeout;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.wire.FieldBindings.Binding;
 import io.quorumlb.proto.v1.PoolOrBuilder;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,6 +49,23 @@ public final class PoolCodec {
                             PoolFields.ON_FAILURE,
                             message -> WireEnums.ON_FAILURE.fromWire("pool.on_failure", message.getOnFailure()),
                             (message, action) -> message.setOnFailure(WireEnums.ON_FAILURE.toWire(action))),
+                    new Binding<>(
+                            PoolFields.TCP_IDLE_TIMEOUT,
+                            message -> timeout(PoolTimeout.TCP_IDLE, message.getTcpIdleTimeoutMillis())
+                                    .orElse(PoolTimeout.TCP_IDLE_DEFAULT),
+                            (message, time) ->
+                                    message.setTcpIdleTimeoutMillis(millis(time, PoolTimeout.TCP_IDLE_DEFAULT))),
+                    new Binding<>(
+                            PoolFields.UDP_IDLE_TIMEOUT,
+                            message -> timeout(PoolTimeout.UDP_IDLE, message.getUdpIdleTimeoutMillis())
+                                    .orElse(PoolTimeout.UDP_IDLE_DEFAULT),
+                            (message, time) ->
+                                    message.setUdpIdleTimeoutMillis(millis(time, PoolTimeout.UDP_IDLE_DEFAULT))),
+                    new Binding<>(
+                            PoolFields.AFFINITY_TIMEOUT,
+                            message -> timeout(PoolTimeout.AFFINITY, message.getAffinityTimeoutMillis()),
+                            (message, time) ->
+                                    time.ifPresent(set -> message.setAffinityTimeoutMillis((int) set.toMillis()))),
                     new Binding<>(
                             PoolFields.LABELS,
                             message -> ModelCodec.labels("pool.labels", message.getLabelsMap()),
@@ -100,6 +119,17 @@ public final class PoolCodec {
      */
     public static Patch<Pool> patch(PoolOrBuilder message, FieldMask mask) {
         return FIELDS.decodePatch(message, mask);
+    }
+
+    /** Returns the validated timeout, or empty if the field is unset. */
+    private static Optional<Duration> timeout(PoolTimeout timeout, int millis) {
+        return millis == 0
+                ? Optional.empty()
+                : Optional.of(timeout.require(Duration.ofMillis(Integer.toUnsignedLong(millis))));
+    }
+
+    private static int millis(Duration timeout, Duration defaultValue) {
+        return timeout.equals(defaultValue) ? 0 : (int) timeout.toMillis();
     }
 
     private static PoolUpgrade upgrade(io.quorumlb.proto.v1.PoolUpgrade message) {

@@ -15,6 +15,7 @@ import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.model.PoolGuards.Flapping;
+import io.quorumlb.consensus.model.PoolTimeout;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.model.Segment.Network;
 import io.quorumlb.consensus.monitor.HealthMonitor;
@@ -146,6 +147,18 @@ final class RandomObjects {
                 .with()
                 .forwarding(forwarding)
                 .onFailure(forwarding == Forwarding.DIRECT ? OnFailure.DRAIN : OnFailure.RESET)
+                .tcpIdleTimeout(
+                        forwarding == Forwarding.NAT
+                                ? PoolTimeout.TCP_IDLE_DEFAULT
+                                : Duration.ofSeconds(10 + interval.toSeconds()))
+                .udpIdleTimeout(
+                        forwarding == Forwarding.NAT
+                                ? PoolTimeout.UDP_IDLE_DEFAULT
+                                : Duration.ofSeconds(20 + interval.toSeconds()))
+                .affinityTimeout(
+                        forwarding == Forwarding.DIRECT
+                                ? Optional.of(Duration.ofSeconds(1 + interval.toSeconds()))
+                                : Optional.empty())
                 .guards(guards())
                 .minEligible(random.nextInt(1, 4))
                 .follow(labelling.nextInt(4) == 0 ? Optional.of(followed()) : Optional.empty())

@@ -115,6 +115,20 @@ public class DurationConverter implements ITypeConverter<Duration> {
         }
     }
 
+    /** Parses a pool's idle timeout. */
+    static final class Idle extends DurationConverter {
+        Idle() {
+            super(LONG, "10s", "24h");
+        }
+    }
+
+    /** Parses a pool's affinity timeout; 0 disables it. */
+    static final class Affinity extends DurationConverter {
+        Affinity() {
+            super(LONG, "0s", "18h");
+        }
+    }
+
     /** Parses an age. */
     public static final class Past extends DurationConverter {
         Past() {

@@ -3,6 +3,7 @@ package io.quorumlb.lbctl.pool;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.GuardOptions;
 import io.quorumlb.lbctl.option.MonitorOptions;
+import io.quorumlb.lbctl.option.TimeoutOptions;
 import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.output.OnFailureText;
 import io.quorumlb.lbctl.run.CommandFailure;
@@ -53,6 +54,9 @@ final class PoolOptions {
     private Optional<Integer> port = Optional.empty();
 
     @Mixin
+    private final TimeoutOptions timeouts = new TimeoutOptions();
+
+    @Mixin
     private final MonitorOptions monitor = new MonitorOptions();
 
     @Mixin
@@ -66,6 +70,7 @@ final class PoolOptions {
     void applyTo(Pool.Builder desired) {
         forwarding.map(ForwardingText::parse).ifPresent(desired::setForwarding);
         onFailure.map(OnFailureText::parse).ifPresent(desired::setOnFailure);
+        timeouts.applyTo(desired);
         minEligible.ifPresent(desired::setMinEligible);
         desired.setMonitor(desired.hasMonitor() ? monitor.applyTo(desired.getMonitor()) : monitor.newMonitor());
         if (!guards.guards().equals(PoolGuards.getDefaultInstance())) {

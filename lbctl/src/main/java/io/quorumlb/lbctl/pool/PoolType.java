@@ -9,6 +9,7 @@ import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.output.MonitorText;
 import io.quorumlb.lbctl.output.ObjectTable;
 import io.quorumlb.lbctl.output.OnFailureText;
+import io.quorumlb.lbctl.output.PoolTimeouts;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
@@ -63,7 +64,9 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
 
     @Override
     protected Pool withDefaults(Pool pool) {
-        Pool.Builder shown = pool.toBuilder();
+        Pool.Builder shown = pool.toBuilder()
+                .setTcpIdleTimeoutMillis(PoolTimeouts.tcpIdleMillis(pool))
+                .setUdpIdleTimeoutMillis(PoolTimeouts.udpIdleMillis(pool));
         if (ForwardingText.isNat(pool.getForwardingValue())) {
             shown.setForwarding(Forwarding.FORWARDING_NAT);
         }

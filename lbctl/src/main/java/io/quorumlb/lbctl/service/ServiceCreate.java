@@ -7,6 +7,7 @@ import io.quorumlb.lbctl.option.LabelOptions;
 import io.quorumlb.lbctl.option.ListenerMatchOptions;
 import io.quorumlb.lbctl.option.ListenerOptions;
 import io.quorumlb.lbctl.option.MonitorOptions;
+import io.quorumlb.lbctl.option.TimeoutOptions;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.EnumNames;
@@ -105,6 +106,9 @@ public final class ServiceCreate implements SessionCommand {
     private final ListenerOptions listenerOptions = new ListenerOptions();
 
     @Mixin
+    private final TimeoutOptions timeouts = new TimeoutOptions();
+
+    @Mixin
     private final MonitorOptions monitor = new MonitorOptions();
 
     @Mixin
@@ -149,6 +153,7 @@ public final class ServiceCreate implements SessionCommand {
                                 onFailure.orElse(listener.getProtocol() == Protocol.PROTOCOL_TCP ? "drain" : "reset")))
                         .setMonitor(check)
                         .putAllLabels(labels.labels()));
+        timeouts.applyTo(service.getPoolsBuilder(0));
         SegmentFinder segments = SegmentFinder.read(session);
         for (MemberArgument member : parsed) {
             service.addMembers(Member.newBuilder()

@@ -1,0 +1,47 @@
+package io.quorumlb.consensus.model;
+
+import java.time.Duration;
+
+/** The timeouts of a {@link Pool}, with their limits. The datapath counts them in whole seconds. */
+public enum PoolTimeout {
+    TCP_IDLE("tcp_idle_timeout", 10, 24),
+    UDP_IDLE("udp_idle_timeout", 10, 24),
+    /** Limited by the 16 bits of an OpenFlow idle timeout. */
+    AFFINITY("affinity_timeout", 1, 18);
+
+    /** The default of {@link Pool#tcpIdleTimeout}. */
+    public static final Duration TCP_IDLE_DEFAULT = Duration.ofHours(1);
+
+    /** The default of {@link Pool#udpIdleTimeout}. */
+    public static final Duration UDP_IDLE_DEFAULT = Duration.ofSeconds(60);
+
+    private final String field;
+    private final int minSeconds;
+    private final int maxHours;
+
+    PoolTimeout(String field, int minSeconds, int maxHours) {
+        this.field = field;
+        this.minSeconds = minSeconds;
+        this.maxHours = maxHours;
+    }
+
+    /**
+     * Returns the value.
+     *
+     * @throws IllegalArgumentException if it is outside the limits or not a whole number of seconds
+     */
+    public Duration require(Duration value) {
+        boolean whole = value.toNanosPart() == 0;
+        if (!whole || value.toSeconds() < minSeconds || value.compareTo(Duration.ofHours(maxHours)) > 0) {
+            String text = whole ? value.toSeconds() + "s" : value.toMillis() + "ms";
+            throw new IllegalArgumentException("%s %s is invalid: use whole seconds in %ds..%dh, or 0 %s"
+                    .formatted(
+                            field,
+                            text,
+                            minSeconds,
+                            maxHours,
+                            this == AFFINITY ? "to turn it off" : "for the default"));
+        }
+        return value;
+    }
+}

@@ -1,0 +1,21 @@
+package io.quorumlb.lbctl.output;
+
+import io.quorumlb.proto.v1.Pool;
+
+/** Resolves the idle timeouts of a pool, which the API leaves unset at their defaults. */
+public final class PoolTimeouts {
+    public static final int TCP_IDLE_DEFAULT_MILLIS = 3_600_000;
+    public static final int UDP_IDLE_DEFAULT_MILLIS = 60_000;
+
+    private PoolTimeouts() {}
+
+    /** Returns the TCP idle timeout in effect. */
+    public static int tcpIdleMillis(Pool pool) {
+        return pool.getTcpIdleTimeoutMillis() == 0 ? TCP_IDLE_DEFAULT_MILLIS : pool.getTcpIdleTimeoutMillis();
+    }
+
+    /** Returns the UDP idle timeout in effect. */
+    public static int udpIdleMillis(Pool pool) {
+        return pool.getUdpIdleTimeoutMillis() == 0 ? UDP_IDLE_DEFAULT_MILLIS : pool.getUdpIdleTimeoutMillis();
+    }
+}
