@@ -59,6 +59,11 @@ public record ConnectionEntry(
         return (mark & flag) != 0;
     }
 
+    /** Returns the part that holds the entry in a table of this many parts, a power of two. */
+    public int part(int parts) {
+        return (clientPort >>> 1) & (parts - 1);
+    }
+
     public int listener() {
         return (int) labelLow & 0xffff;
     }

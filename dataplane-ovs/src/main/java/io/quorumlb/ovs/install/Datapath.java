@@ -65,6 +65,9 @@ public interface Datapath extends AutoCloseable {
      */
     void reannounceConnections() throws DatapathException;
 
+    /** Returns the switch's connection table. Its calls run concurrently with the others. */
+    ConnectionTable connections();
+
     /** Returns whether the switch is connected and has responded recently. */
     boolean connected();
 

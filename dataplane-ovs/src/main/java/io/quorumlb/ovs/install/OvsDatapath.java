@@ -19,6 +19,7 @@ import io.quorumlb.ovs.openflow.CookieMatch;
 import io.quorumlb.ovs.openflow.OpenFlowClient;
 import io.quorumlb.ovs.openflow.OpenFlowConnection;
 import io.quorumlb.ovs.openflow.OpenFlowException;
+import io.quorumlb.ovs.openflow.PacketInResponse;
 import io.quorumlb.ovs.openflow.PortDescription;
 import io.quorumlb.ovs.openflow.SwitchDump;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
@@ -57,6 +58,7 @@ public final class OvsDatapath implements Datapath {
     private final AtomicBoolean changeNotified = new AtomicBoolean();
     private final PacketInHandler packetInHandler;
     private final ConntrackZoneControl zoneManager;
+    private final ConnectionTable connections;
     private final ReentrantLock callLock = new ReentrantLock(true);
     private volatile @Nullable OpenFlowConnection connection;
     private volatile @Nullable UnixControl control;
@@ -95,6 +97,7 @@ public final class OvsDatapath implements Datapath {
         this.packetInHandler = new PacketInHandler(owner, zones, intent);
         this.bridge = bridge;
         this.zoneManager = new ConntrackZoneControl(bridge, zones);
+        this.connections = new OvsConnectionTable(bridge, zones, this::execute);
         this.owner = owner;
         this.watcher = watcher;
         this.client = new OpenFlowClient(
@@ -235,6 +238,22 @@ public final class OvsDatapath implements Datapath {
             zoneManager.flushAnnounced(connect());
         } catch (OpenFlowException failed) {
             throw failure("change", failed);
+        } finally {
+            callLock.unlock();
+        }
+    }
+
+    @Override
+    public ConnectionTable connections() {
+        return connections;
+    }
+
+    private void execute(List<? extends PacketInResponse> requests) throws DatapathException {
+        lock();
+        try {
+            connect().execute(requests);
+        } catch (OpenFlowException failed) {
+            throw failure("update the connection table of", failed);
         } finally {
             callLock.unlock();
         }

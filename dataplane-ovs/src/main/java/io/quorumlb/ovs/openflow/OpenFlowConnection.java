@@ -266,6 +266,23 @@ public final class OpenFlowConnection implements AutoCloseable {
                 writer -> RequestEncoder.packetOut(port, frame, firstXid, writer.buffer()));
     }
 
+    /**
+     * Sends packet-outs and deletions of conntrack entries, and waits for the barrier reply.
+     *
+     * @throws OpenFlowException if the switch rejected a request or did not respond
+     */
+    public void execute(List<? extends PacketInResponse> requests) throws OpenFlowException {
+        int firstXid = handler.reserveXids(BarrierExchange.xids(requests.size()));
+        sendWithBarrier(
+                "sending " + requests.size() + " requests",
+                new BarrierExchange(firstXid, requests.size(), "a packet-out or the deletion of a conntrack entry"),
+                writer -> {
+                    for (int index = 0; index < requests.size(); index++) {
+                        SwitchHandler.encode(requests.get(index), firstXid + index, writer.buffer());
+                    }
+                });
+    }
+
     /** Writes requests. */
     @FunctionalInterface
     private interface Requests {

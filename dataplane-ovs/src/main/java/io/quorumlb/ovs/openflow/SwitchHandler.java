@@ -173,7 +173,7 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
                 .forEach(response -> send(from, (xid, out) -> encode(response, xid, out)));
     }
 
-    private static void encode(PacketInResponse response, int xid, ByteBuf out) {
+    static void encode(PacketInResponse response, int xid, ByteBuf out) {
         switch (response) {
             case OutgoingFrame frame -> RequestEncoder.packetOut(frame.bytes(), frame.actions(), xid, out);
             case PacketInResponse.Reinject(int port, OutgoingFrame frame) ->

@@ -34,7 +34,8 @@ public record TransportFrame(
     private static final int TCP_BYTES = 20;
     private static final int UDP_BYTES = 8;
     private static final int TTL = 64;
-    private static final int TCP_HEADER_AND_SYN = 0x5002;
+    private static final int TCP_DATA_OFFSET = 0x5000;
+    private static final int TCP_SYN = 0x02;
     private static final int WINDOW = 1024;
 
     /** Checks the protocol. */
@@ -67,11 +68,16 @@ public record TransportFrame(
 
     /** Returns the frame with its checksums, without check sequence and padding. */
     public byte[] bytes() {
-        byte[] transport = transport(0);
+        return bytes(TCP_SYN);
+    }
+
+    /** Returns the frame with other TCP flags than SYN. */
+    public byte[] bytes(int tcpFlags) {
+        byte[] transport = transport(tcpFlags, 0);
         int checksum =
                 InternetChecksum.of(InternetChecksum.withPseudoHeader(from.bytes(), to.bytes(), protocol, transport));
         // UDP transmits a checksum of zero as all ones.
-        transport = transport(protocol == UDP && checksum == 0 ? 0xffff : checksum);
+        transport = transport(tcpFlags, protocol == UDP && checksum == 0 ? 0xffff : checksum);
         byte[] header = from.family() == IpFamily.IPV4
                 ? ipv4(transport.length, InternetChecksum.of(ipv4(transport.length, 0)))
                 : ipv6(transport.length);
@@ -84,7 +90,7 @@ public record TransportFrame(
                 .frame();
     }
 
-    private byte[] transport(int checksum) {
+    private byte[] transport(int tcpFlags, int checksum) {
         if (protocol == UDP) {
             return new FrameWriter(UDP_BYTES)
                     .uint16(sourcePort)
@@ -98,7 +104,7 @@ public record TransportFrame(
                 .uint16(destinationPort)
                 .uint32(0)
                 .uint32(0)
-                .uint16(TCP_HEADER_AND_SYN)
+                .uint16(TCP_DATA_OFFSET | tcpFlags)
                 .uint16(WINDOW)
                 .uint16(checksum)
                 .frame();

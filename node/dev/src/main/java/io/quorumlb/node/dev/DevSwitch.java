@@ -1,12 +1,17 @@
 package io.quorumlb.node.dev;
 
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.ovs.connection.ConnectionEntry;
+import io.quorumlb.ovs.connection.CopyKind;
+import io.quorumlb.ovs.connection.Replication;
+import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
+import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.Datapath;
 import io.quorumlb.ovs.install.DatapathException;
@@ -82,6 +87,50 @@ final class DevSwitch implements Datapath {
     @Override
     public synchronized void reannounceConnections() throws DatapathException {
         model.reannounceConnections();
+    }
+
+    @Override
+    public ConnectionTable connections() {
+        return new LockedTable();
+    }
+
+    /** The model's connection table, guarded by the switch's lock. */
+    private final class LockedTable implements ConnectionTable {
+        @Override
+        public int parts() throws DatapathException {
+            synchronized (DevSwitch.this) {
+                return model.connections().parts();
+            }
+        }
+
+        @Override
+        public List<StoredEntry> read(int part) throws DatapathException {
+            synchronized (DevSwitch.this) {
+                return model.connections().read(part);
+            }
+        }
+
+        @Override
+        public void receive(long tag, CopyKind kind, List<ConnectionEntry> entries) throws DatapathException {
+            synchronized (DevSwitch.this) {
+                model.connections().receive(tag, kind, entries);
+            }
+        }
+
+        @Override
+        public void send(Replication replication, CopyKind kind, List<ConnectionEntry> entries)
+                throws DatapathException {
+            synchronized (DevSwitch.this) {
+                model.connections().send(replication, kind, entries);
+            }
+        }
+
+        @Override
+        public void delete(List<ConnectionEntry> entries) throws DatapathException {
+            synchronized (DevSwitch.this) {
+                model.connections().delete(entries);
+            }
+        }
     }
 
     @Override

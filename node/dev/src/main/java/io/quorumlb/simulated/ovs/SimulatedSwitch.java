@@ -10,6 +10,7 @@ import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
+import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.Datapath;
 import io.quorumlb.ovs.install.DatapathException;
@@ -151,6 +152,11 @@ public final class SimulatedSwitch implements Datapath {
             connect("change");
         }
 
+        @Override
+        public ConnectionTable connections() {
+            return new SimulatedConnectionTable();
+        }
+
         private void connect(String verb) throws DatapathException {
             if (closed || !running || !reachable) {
                 connectedEpoch = -1;
@@ -211,6 +217,11 @@ public final class SimulatedSwitch implements Datapath {
     @Override
     public void reannounceConnections() throws DatapathException {
         first.reannounceConnections();
+    }
+
+    @Override
+    public ConnectionTable connections() {
+        return first.connections();
     }
 
     /** Returns how many frames controllers have sent out of the port. */

@@ -25,6 +25,7 @@ import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
+import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.Datapath;
 import io.quorumlb.ovs.install.DatapathException;
 import java.time.Duration;
@@ -346,6 +347,11 @@ class EffectPerformerTest {
         @Override
         public void reannounceConnections() throws DatapathException {
             throw new DatapathException(DatapathException.Outcome.REFUSED, "refused");
+        }
+
+        @Override
+        public ConnectionTable connections() {
+            throw new IllegalStateException("broken");
         }
 
         @Override

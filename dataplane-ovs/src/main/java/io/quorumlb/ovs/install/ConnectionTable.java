@@ -1,0 +1,61 @@
+package io.quorumlb.ovs.install;
+
+import io.quorumlb.ovs.connection.ConnectionEntry;
+import io.quorumlb.ovs.connection.CopyKind;
+import io.quorumlb.ovs.connection.Replication;
+import io.quorumlb.ovs.connection.StoredEntry;
+import java.util.List;
+
+/**
+ * The controller's access to a switch's connection table. Thread-safe. Calls block, and pace themselves so that they
+ * delay neither forwarding nor flow changes; a long list takes seconds. A call that fails may have handled a part of
+ * its entries.
+ */
+public interface ConnectionTable {
+    /**
+     * Returns the number of parts in which the table is read; at least 1.
+     *
+     * @throws DatapathException if the switch did not respond
+     */
+    int parts() throws DatapathException;
+
+    /**
+     * Returns the entries of one part, in no particular order. Entries for replies are left out.
+     *
+     * @param part from 0 to {@link #parts} - 1
+     * @throws DatapathException if the part cannot be read in full
+     */
+    List<StoredEntry> read(int part) throws DatapathException;
+
+    /**
+     * Makes this switch process copies of the entries, as if a peer had sent them, and returns when it has. Without the
+     * flows that receive copies, the switch drops them.
+     *
+     * @param tag the cluster's tag
+     * @throws DatapathException if the switch rejected a request or did not respond
+     */
+    void receive(long tag, CopyKind kind, List<ConnectionEntry> entries) throws DatapathException;
+
+    /**
+     * Writes entries that another switch holds, without replacing newer knowledge.
+     *
+     * @throws DatapathException if the switch rejected a request or did not respond
+     */
+    default void restore(long tag, List<ConnectionEntry> entries) throws DatapathException {
+        receive(tag, CopyKind.RESTORE, entries);
+    }
+
+    /**
+     * Sends copies of the entries to every receiver. Delivery is not confirmed.
+     *
+     * @throws DatapathException if the switch rejected a request or did not respond
+     */
+    void send(Replication replication, CopyKind kind, List<ConnectionEntry> entries) throws DatapathException;
+
+    /**
+     * Deletes the entries with these addresses and ports from this switch, whatever their mark and label are by now.
+     *
+     * @throws DatapathException if the switch rejected a request or did not respond
+     */
+    void delete(List<ConnectionEntry> entries) throws DatapathException;
+}

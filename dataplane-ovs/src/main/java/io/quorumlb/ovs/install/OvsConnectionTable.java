@@ -1,0 +1,147 @@
+package io.quorumlb.ovs.install;
+
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.ovs.connection.ConnectionEntry;
+import io.quorumlb.ovs.connection.ConntrackListing;
+import io.quorumlb.ovs.connection.CopyFrame;
+import io.quorumlb.ovs.connection.CopyKind;
+import io.quorumlb.ovs.connection.Replication;
+import io.quorumlb.ovs.connection.StoredEntry;
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.ConntrackZones;
+import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.openflow.OutgoingFrame;
+import io.quorumlb.ovs.openflow.PacketInResponse;
+import io.quorumlb.ovs.unixctl.UnixControl;
+import io.quorumlb.ovs.unixctl.UnixControlException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The connection table of an Open vSwitch bridge. It lists entries through the control socket, and changes them with
+ * OpenFlow requests in small batches.
+ */
+final class OvsConnectionTable implements ConnectionTable {
+    /** The userspace datapath forwards between two batches, and a flow change waits for one batch at most. */
+    private static final int BATCH_SIZE = 32;
+
+    private static final MacAddress NO_ADDRESS = new MacAddress(0);
+    private static final List<Action> THROUGH_TABLES = List.of(new Action.Resubmit(0));
+
+    /** Executes requests on the datapath's OpenFlow connection, and waits for a barrier reply. */
+    @FunctionalInterface
+    interface Requests {
+        void execute(List<? extends PacketInResponse> batch) throws DatapathException;
+    }
+
+    private final OvsBridge bridge;
+    private final ConntrackZones zones;
+    private final Requests requests;
+
+    OvsConnectionTable(OvsBridge bridge, ConntrackZones zones, Requests requests) {
+        this.bridge = bridge;
+        this.zones = zones;
+        this.requests = requests;
+    }
+
+    @Override
+    public int parts() throws DatapathException {
+        return zones.table(datapath()).size();
+    }
+
+    @Override
+    public List<StoredEntry> read(int part) throws DatapathException {
+        DatapathType datapath = datapath();
+        int zone = zones.table(datapath).get(part);
+        try (var control = UnixControl.open(bridge.controlSocket(), bridge.timeout())) {
+            return control.call(
+                            "dpctl/dump-conntrack",
+                            "-s",
+                            datapath.ovsName() + "@ovs-" + datapath.ovsName(),
+                            "zone=" + zone)
+                    .lines()
+                    .flatMap(line -> ConntrackListing.parse(line).stream())
+                    .toList();
+        } catch (UnixControlException | IllegalArgumentException failed) {
+            throw new DatapathException(
+                    DatapathException.Outcome.UNREACHABLE,
+                    "cannot list conntrack zone %d of bridge %s: %s"
+                            .formatted(zone, bridge.name(), failed.getMessage()),
+                    failed);
+        }
+    }
+
+    @Override
+    public void receive(long tag, CopyKind kind, List<ConnectionEntry> entries) throws DatapathException {
+        execute(
+                entries,
+                entry -> Stream.of(new OutgoingFrame(
+                        new CopyFrame(tag, kind, entry).bytes(NO_ADDRESS, NO_ADDRESS), THROUGH_TABLES)));
+    }
+
+    @Override
+    public void send(Replication replication, CopyKind kind, List<ConnectionEntry> entries) throws DatapathException {
+        if (!replication.receivers().isEmpty()) {
+            execute(
+                    entries,
+                    entry -> replication.receivers().stream()
+                            .map(peer -> new OutgoingFrame(
+                                    new CopyFrame(replication.tag(), kind, entry).bytes(peer.local(), peer.remote()),
+                                    List.of(new Action.Output(peer.port())))));
+        }
+    }
+
+    @Override
+    public void delete(List<ConnectionEntry> entries) throws DatapathException {
+        if (entries.isEmpty()) {
+            return;
+        }
+        List<Integer> table = zones.table(datapath());
+        // The switch takes port 0 for a wildcard. Such an entry is left to its timeout.
+        execute(
+                entries,
+                entry -> entry.clientPort() == 0 || entry.vipPort() == 0
+                        ? Stream.empty()
+                        : Stream.of(new PacketInResponse.FlushConnection(
+                                table.get(entry.part(table.size())),
+                                entry.client(),
+                                entry.vip(),
+                                entry.protocol().number(),
+                                entry.clientPort(),
+                                entry.vipPort())));
+    }
+
+    private void execute(List<ConnectionEntry> entries, Function<ConnectionEntry, Stream<PacketInResponse>> toRequests)
+            throws DatapathException {
+        for (int first = 0; first < entries.size(); first += BATCH_SIZE) {
+            long start = System.nanoTime();
+            requests.execute(entries.subList(first, Math.min(entries.size(), first + BATCH_SIZE)).stream()
+                    .flatMap(toRequests)
+                    .toList());
+            if (first + BATCH_SIZE < entries.size()) {
+                pause(Duration.ofNanos(System.nanoTime() - start));
+            }
+        }
+    }
+
+    private static void pause(Duration duration) throws DatapathException {
+        try {
+            Thread.sleep(duration);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new DatapathException(
+                    DatapathException.Outcome.UNKNOWN, "interrupted between two batches of connections", interrupted);
+        }
+    }
+
+    private DatapathType datapath() throws DatapathException {
+        String type = BridgeTypes.read(bridge).datapath();
+        if (type.isEmpty()) {
+            throw new DatapathException(
+                    DatapathException.Outcome.UNREACHABLE, "bridge " + bridge.name() + " does not exist");
+        }
+        return type.equals(DatapathType.SYSTEM.ovsName()) ? DatapathType.SYSTEM : DatapathType.NETDEV;
+    }
+}
