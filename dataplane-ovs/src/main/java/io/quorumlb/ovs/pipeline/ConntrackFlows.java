@@ -17,20 +17,22 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Rows of table 12 that ask the switch's connection tracker about a pool's packets of one family and protocol. */
+/**
+ * Builds the conntrack flows of table 12 for one pool, address family and protocol. Serves clusters with level 1 nodes.
+ */
 final class ConntrackFlows {
-    /** In a connection's mark: the tracker has heard both sides, and keeps it. */
-    static final long SETTLED = 1L << 31;
+    /** In the mark: conntrack has seen both directions, so the long idle timeout applies. */
+    static final long BIDIRECTIONAL = 1L << 31;
 
-    /** In a connection's mark: it was there before the tracker looked. */
-    static final long FROM_BEFORE = 1L << 29;
+    /** In the mark: the connection is older than the handover. */
+    static final long PREDATES_HANDOVER = 1L << 29;
 
     static final int MEMBER_BITS = 24;
     static final long MEMBER = (1L << MEMBER_BITS) - 1;
     static final int TRACKED = 0x20;
-    static final int FROM_OTHER_SIDE = 0x08;
+    static final int REPLY = 0x08;
 
-    private static final int ASK = 110;
+    private static final int LOOKUP = 110;
     static final int LEAVING = 92;
     static final int OLDER = 91;
 
@@ -56,7 +58,7 @@ final class ConntrackFlows {
         this.flows = flows;
     }
 
-    /** Returns true if a flow of this key takes packets that go to a member because they did so before the handover. */
+    /** Returns true for a flow that counts packets of connections which are older than the handover. */
     static boolean isOlder(FlowKey key) {
         return (key.table() == PipelineTable.HANDOVER.id() || key.table() == PipelineTable.DRAIN.id())
                 && (key.priority() == OLDER || key.priority() == LEAVING);
@@ -70,37 +72,37 @@ final class ConntrackFlows {
         return inState(TRACKED, TRACKED);
     }
 
-    /** Returns: the tracker says so of the packet, as far as the mask asks. */
+    /** Matches the pool's packets with the given bits of {@code ct_state}. */
     Match inState(int state, int mask) {
         return Headers.transport(family, protocol).with(Field.REG0, pool.id()).with(Field.CT_STATE, state, mask);
     }
 
-    /** Returns: the connection has this in the part of its mark that names its member. */
+    /** Matches the connections whose mark names the member; 0 matches those without an entry. */
     static Match ofMember(Match packets, long member) {
         return packets.with(Field.CT_MARK, member, MEMBER);
     }
 
-    /** Has the tracker look at packets that it has not seen. */
-    void asked(Match untracked) {
-        row(ASK, untracked, ask());
+    /** Adds the flow that looks up untracked packets in conntrack. */
+    void addLookup(Match untracked) {
+        add(LOOKUP, untracked, lookUp());
     }
 
-    Action ask() {
+    Action lookUp() {
         return new Action.Conntrack(zone(), PipelineTable.HANDOVER.id());
     }
 
-    /** Returns the action that remembers the connection; the packet comes back to this table. */
-    Action rememberAndAsk(Action... marking) {
+    /** Returns the action that commits the connection and recirculates the packet to this table. */
+    Action commitAndRecirculate(Action... marking) {
         return new Action.Conntrack(zone(), PipelineTable.HANDOVER.id(), true, List.of(marking));
     }
 
-    /** Returns the action that remembers the connection; the packet goes on. */
-    Action remember(Action... marking) {
+    /** Returns the action that commits the connection without recirculation. */
+    Action commit(Action... marking) {
         return new Action.Conntrack(zone(), Action.Conntrack.NO_RECIRCULATION, true, List.of(marking));
     }
 
-    /** Returns the action that remembers the connection as one that this packet begins; the packet goes on. */
-    Action beginAnew(Action... marking) {
+    /** Returns the action that commits the connection in this packet's direction, replacing an opposite entry. */
+    Action forceCommit(Action... marking) {
         return new Action.Conntrack(zone(), Action.Conntrack.NO_RECIRCULATION, true, true, List.of(marking));
     }
 
@@ -108,24 +110,24 @@ final class ConntrackFlows {
         return Handover.zone(zones, pool.id(), protocol);
     }
 
-    /** Returns the actions by which a packet stays with the slot's elder, and its connection is remembered so. */
-    Action[] stay() {
+    /** Returns the actions that send a packet to the slot's previous owner and record that in its entry. */
+    Action[] keepOnPreviousOwner() {
         return new Action[] {
-            remember(new Action.Move(Field.REG5, Field.CT_MARK), mark(FROM_BEFORE)),
+            commit(new Action.Move(Field.REG5, Field.CT_MARK), mark(PREDATES_HANDOVER)),
             new Action.Move(Field.REG5, Field.REG2)
         };
     }
 
-    /** Returns the actions that show the tracker the packet from the other side; the packet goes on as it came. */
-    List<Action> fromOtherSide(Action shown) {
-        List<Action> actions = new ArrayList<>(swapped());
-        actions.add(shown);
-        actions.addAll(swapped());
+    /** Returns the actions that apply an action to the reversed packet and then restore the packet. */
+    List<Action> whileReversed(Action action) {
+        List<Action> actions = new ArrayList<>(reverse());
+        actions.add(action);
+        actions.addAll(reverse());
         return actions;
     }
 
     /** Returns the actions that swap addresses and ports. */
-    List<Action> swapped() {
+    List<Action> reverse() {
         return Reversal.of(family, protocol);
     }
 
@@ -134,65 +136,65 @@ final class ConntrackFlows {
     }
 
     /**
-     * Returns the action that takes the member from what is remembered. It comes before any of the tracker's: they
-     * clear the packet's mark.
+     * Returns the action that loads the member from the mark. It must precede any conntrack action, which clears the
+     * packet's mark.
      */
     static Action toRemembered() {
         return new Action.Move(Field.CT_MARK, 0, Field.REG2, 0, MEMBER_BITS);
     }
 
-    /** Adds the rows of packets whose connection is remembered; those of who leaves are counted apart. */
-    void remembered(Handover handover) {
+    /** Adds the flows for connections that have an entry. Those of draining members are counted separately. */
+    void addKnown(Handover handover) {
         if (datapath == DatapathType.SYSTEM) {
-            answered();
+            addAssurance();
         }
-        leaving(handover).forEach(member -> toMember(LEAVING, ofMember(tracked(), member), toRemembered()));
-        toMember(OLDER, tracked().with(Field.CT_MARK, FROM_BEFORE, FROM_BEFORE), toRemembered());
-        toMember(90, tracked(), toRemembered());
+        draining(handover).forEach(member -> forward(LEAVING, ofMember(tracked(), member), toRemembered()));
+        forward(OLDER, tracked().with(Field.CT_MARK, PREDATES_HANDOVER, PREDATES_HANDOVER), toRemembered());
+        forward(90, tracked(), toRemembered());
     }
 
     /**
-     * When Linux's table is full, as in a flood, it forgets connections that nobody has answered for the sake of each
-     * new one. So the second packet of each is shown to it from the other side, too.
+     * When its table is full, as in a flood, Linux evicts an unanswered entry for each new one. This flow therefore
+     * shows conntrack each connection's second packet in the reply direction too.
      */
-    private void answered() {
+    private void addAssurance() {
         List<Action> actions = new ArrayList<>(List.of(toRemembered()));
-        actions.addAll(fromOtherSide(remember(mark(SETTLED))));
-        toMember(
+        actions.addAll(whileReversed(commit(mark(BIDIRECTIONAL))));
+        forward(
                 96,
-                inState(TRACKED, TRACKED | FROM_OTHER_SIDE).with(Field.CT_MARK, 0, SETTLED),
+                inState(TRACKED, TRACKED | REPLY).with(Field.CT_MARK, 0, BIDIRECTIONAL),
                 actions.toArray(Action[]::new));
     }
 
     /** Returns the members that keep connections and get no new ones. */
-    SortedSet<Integer> leaving(Handover handover) {
-        SortedSet<Integer> leaving =
+    SortedSet<Integer> draining(Handover handover) {
+        SortedSet<Integer> draining =
                 pool.members().stream().map(ServedMember::id).collect(Collectors.toCollection(TreeSet::new));
         for (int slot = 0; slot < pool.table().slots(); slot++) {
-            leaving.remove(pool.table().owner(slot));
+            draining.remove(pool.table().owner(slot));
         }
-        leaving.removeAll(handover.lost());
-        return leaving;
+        draining.removeAll(handover.lost());
+        return draining;
     }
 
-    void toMember(int priority, Match match, Action... actions) {
-        toMember(priority, match, 0, actions);
+    void forward(int priority, Match match, Action... actions) {
+        forward(priority, match, 0, actions);
     }
 
-    /** Adds a row that counts for a member, or for nobody if that is 0. */
-    void toMember(int priority, Match match, int member, Action... actions) {
-        row(priority, match, member, Instruction.ApplyActions.of(actions), Pipeline.goTo(PipelineTable.MEMBER));
+    /** Adds a flow that continues in table 13 and counts for a member, or for none if that is 0. */
+    void forward(int priority, Match match, int member, Action... actions) {
+        add(priority, match, member, Instruction.ApplyActions.of(actions), Pipeline.goTo(PipelineTable.MEMBER));
     }
 
-    void row(int priority, Match match, Action... actions) {
-        row(priority, match, Instruction.ApplyActions.of(actions));
+    void add(int priority, Match match, Action... actions) {
+        add(priority, match, Instruction.ApplyActions.of(actions));
     }
 
-    void row(int priority, Match match, Instruction... instructions) {
-        row(priority, match, 0, instructions);
+    void add(int priority, Match match, Instruction... instructions) {
+        add(priority, match, 0, instructions);
     }
 
-    private void row(int priority, Match match, int member, Instruction... instructions) {
+    private void add(int priority, Match match, int member, Instruction... instructions) {
         flows.add(
                 PipelineTable.HANDOVER,
                 priority,

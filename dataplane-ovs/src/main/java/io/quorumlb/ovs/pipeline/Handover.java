@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The state of a pool's connection handover, from which its conntrack flows are built.
+ * The state of a pool's connection handover, from which the flows of table 12 are built. Serves clusters with level 1
+ * nodes.
  *
  * @param previousOwners the previous owner of each moved slot, which keeps the existing connections; no owner for other
  *     slots. Empty while no slot has moved

@@ -14,15 +14,16 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.List;
 
 /**
- * Table 12: connections keep their member while their slots change hands. The switch's connection tracker remembers
- * those that begin meanwhile, each with the member that had the slot then; one that it does not know is older, stays
- * with the elder, and is remembered so. Only slots that have changed hands come here, and those of pools that remember
- * flows at all times.
+ * Table 12: keeps connections on their members while slots move. Conntrack records each connection that starts during
+ * the handover with the slot's current owner. An unknown connection is older, and is recorded with the previous owner.
+ * Only moved slots lead here, and all slots of a pool whose UDP flows are always tracked.
+ *
+ * <p>Serves clusters with level 1 nodes. Other clusters use the replicated connection table.
  */
 final class HandoverFlows {
     private HandoverFlows() {}
 
-    /** Adds the row by which everything passes that nobody asks about. */
+    /** Adds the flow that passes all packets which need no lookup. */
     static void shared(FlowList flows) {
         flows.add(
                 PipelineTable.HANDOVER,
@@ -32,12 +33,12 @@ final class HandoverFlows {
                 Pipeline.goTo(PipelineTable.MEMBER));
     }
 
-    /** Returns true if a listener among these wants the flows of a pool to be remembered at all times. */
+    /** Returns true if one of the listeners has the pool's UDP flows tracked at all times. */
     static boolean always(ServedPool pool, List<ServedListener> listeners) {
         return pool.slotHandover().isPresent() && listeners.stream().anyMatch(ServedListener::remembered);
     }
 
-    /** Adds a pool's rows, if slots of it change hands or its flows are remembered. */
+    /** Adds a pool's flows, if its slots are moving or its UDP flows are always tracked. */
     static void add(
             ServedPool pool,
             List<ServedListener> listeners,
@@ -75,16 +76,16 @@ final class HandoverFlows {
     }
 
     /**
-     * Returns what a slot does in table 11 whose packets come here.
+     * Returns the instructions of a slot in table 11 that leads to this table.
      *
-     * @param elder the owner, if the slot has not changed hands
+     * @param previousOwner {@link SlotTable#NO_OWNER} if the slot has not moved
      */
-    static List<Instruction> slot(int owner, int elder) {
+    static List<Instruction> slot(int owner, int previousOwner) {
         return List.of(
                 Instruction.ApplyActions.of(
                         new Action.SetField(Field.REG2, owner),
-                        new Action.SetField(Field.REG5, elder == SlotTable.NO_OWNER ? owner : elder),
-                        // The datapath needs an entry for each pair of members then, not for each slot.
+                        new Action.SetField(Field.REG5, previousOwner == SlotTable.NO_OWNER ? owner : previousOwner),
+                        // The datapath then needs one flow per pair of members, not per slot.
                         new Action.SetField(Field.REG1, 0)),
                 Pipeline.goTo(PipelineTable.HANDOVER));
     }

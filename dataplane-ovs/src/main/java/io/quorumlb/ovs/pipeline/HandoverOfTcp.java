@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * TCP connections keep their member while their slots change hands: what begins with a SYN is new, all else is older.
+ * The TCP flows of table 12: a connection whose SYN the switch has seen is new, and any other is older than the
+ * handover. Serves clusters with level 1 nodes.
  */
 final class HandoverOfTcp {
     static final int FIN = 0x01;
@@ -16,35 +17,37 @@ final class HandoverOfTcp {
 
     private static final int INVALID = 0x10;
     private static final int TRACKED = ConntrackFlows.TRACKED;
-    private static final int FROM_OTHER_SIDE = ConntrackFlows.FROM_OTHER_SIDE;
-    private static final long SETTLED = ConntrackFlows.SETTLED;
+    private static final int REPLY = ConntrackFlows.REPLY;
+    private static final long BIDIRECTIONAL = ConntrackFlows.BIDIRECTIONAL;
 
-    /** Both sides have said that it is over, and the tracker keeps it for half a minute. */
+    /** In the mark: both directions are closed, and the entry expires in 30 s. */
     static final long OVER = 1L << 30;
 
-    private final ConntrackFlows rows;
+    private final ConntrackFlows conntrack;
 
-    private HandoverOfTcp(ConntrackFlows rows) {
-        this.rows = rows;
+    private HandoverOfTcp(ConntrackFlows conntrack) {
+        this.conntrack = conntrack;
     }
 
-    static void add(ConntrackFlows rows, Handover handover) {
-        var tcp = new HandoverOfTcp(rows);
-        switch (rows.datapath) {
-            case NETDEV -> tcp.bothSides();
-            case SYSTEM -> tcp.turnedRound();
+    static void add(ConntrackFlows conntrack, Handover handover) {
+        var tcp = new HandoverOfTcp(conntrack);
+        switch (conntrack.datapath) {
+            case NETDEV -> tcp.addForUserspace();
+            case SYSTEM -> tcp.addForKernel();
         }
-        rows.leaving(handover).forEach(member -> DrainCounterFlows.add(rows, member));
-        rows.asked(rows.untracked());
+        conntrack.draining(handover).forEach(member -> DrainCounterFlows.add(conntrack, member));
+        conntrack.addLookup(conntrack.untracked());
         handover.lost()
-                .forEach(member -> rows.row(
-                        102, ConntrackFlows.ofMember(rows.tracked(), member), Pipeline.goTo(PipelineTable.MEMBER)));
-        rows.toMember(100, ConntrackFlows.ofMember(rows.tracked(), 0), rows.stay());
-        rows.remembered(handover);
+                .forEach(member -> conntrack.add(
+                        102,
+                        ConntrackFlows.ofMember(conntrack.tracked(), member),
+                        Pipeline.goTo(PipelineTable.MEMBER)));
+        conntrack.forward(100, ConntrackFlows.ofMember(conntrack.tracked(), 0), conntrack.keepOnPreviousOwner());
+        conntrack.addKnown(handover);
     }
 
     private Match syn() {
-        return rows.untracked().with(Field.TCP_FLAGS, SYN, SYN | ACK);
+        return conntrack.untracked().with(Field.TCP_FLAGS, SYN, SYN | ACK);
     }
 
     private static Action toOwner() {
@@ -52,44 +55,53 @@ final class HandoverOfTcp {
     }
 
     /**
-     * The tracker sees clients only, as replies may pass another node. It would forget a connection that nobody has
-     * answered after half a minute of silence, and keep one for long that only one side has ended. So it is shown the
-     * first acknowledgement and the end as if they came from the other side, and then once more as they came.
+     * Conntrack sees only requests, because replies may pass another node. It would expire an unanswered connection
+     * after 30 idle seconds, and keep a half-closed one for long. These flows therefore show it the first ACK and the
+     * FIN in the reply direction, and then again in the original direction.
      */
-    private void bothSides() {
-        // Also where the tracker is full: the packets after it are not known either, and must go the same way.
-        rows.row(120, syn(), rows.rememberAndAsk(toOwner()));
-        Match heard = rows.inState(TRACKED, TRACKED | INVALID);
-        rows.row(96, heard.with(Field.CT_MARK, 0, OVER).with(Field.TCP_FLAGS, FIN, FIN | SYN), swappedThen(rows.ask()));
-        rows.row(95, heard.with(Field.CT_MARK, 0, SETTLED).with(Field.TCP_FLAGS, 0, SYN), swappedThen(rows.ask()));
-        rows.row(
+    private void addForUserspace() {
+        // Recirculates even if the zone is full: the later packets are unknown too, and must reach the same member.
+        conntrack.add(120, syn(), conntrack.commitAndRecirculate(toOwner()));
+        Match valid = conntrack.inState(TRACKED, TRACKED | INVALID);
+        conntrack.add(
+                96,
+                valid.with(Field.CT_MARK, 0, OVER).with(Field.TCP_FLAGS, FIN, FIN | SYN),
+                reverseThen(conntrack.lookUp()));
+        conntrack.add(
+                95,
+                valid.with(Field.CT_MARK, 0, BIDIRECTIONAL).with(Field.TCP_FLAGS, 0, SYN),
+                reverseThen(conntrack.lookUp()));
+        conntrack.add(
                 106,
-                back().with(Field.TCP_FLAGS, FIN, FIN),
-                swappedThen(rows.rememberAndAsk(ConntrackFlows.mark(SETTLED | OVER))));
-        rows.row(105, back(), swappedThen(rows.rememberAndAsk(ConntrackFlows.mark(SETTLED))));
+                reply().with(Field.TCP_FLAGS, FIN, FIN),
+                reverseThen(conntrack.commitAndRecirculate(ConntrackFlows.mark(BIDIRECTIONAL | OVER))));
+        conntrack.add(105, reply(), reverseThen(conntrack.commitAndRecirculate(ConntrackFlows.mark(BIDIRECTIONAL))));
     }
 
-    private Match back() {
-        return rows.inState(TRACKED | FROM_OTHER_SIDE, TRACKED | FROM_OTHER_SIDE);
+    private Match reply() {
+        return conntrack.inState(TRACKED | REPLY, TRACKED | REPLY);
     }
 
     /**
-     * Linux takes an acknowledgement for invalid if it has not seen the answer to the SYN. So it is shown the SYN as if
-     * the member had sent it; the client's first acknowledgement is the answer then, and begins the connection anew in
-     * the right direction. A SYN itself begins anew too: its port may have had a connection that went elsewhere.
+     * Linux treats an ACK as invalid if it has not seen the SYN-ACK. These flows therefore commit the SYN reversed. The
+     * client's first ACK is then a reply, and recreates the entry in the right direction. The SYN is force-committed
+     * too, because an earlier connection from its port may have had another member.
      */
-    private void turnedRound() {
-        rows.toMember(120, syn(), rows.fromOtherSide(rows.beginAnew(toOwner())).toArray(Action[]::new));
-        rows.toMember(
+    private void addForKernel() {
+        conntrack.forward(
+                120,
+                syn(),
+                conntrack.whileReversed(conntrack.forceCommit(toOwner())).toArray(Action[]::new));
+        conntrack.forward(
                 101,
-                ConntrackFlows.ofMember(rows.inState(TRACKED | INVALID, TRACKED | INVALID), 0),
+                ConntrackFlows.ofMember(conntrack.inState(TRACKED | INVALID, TRACKED | INVALID), 0),
                 new Action.Move(Field.REG5, Field.REG2));
-        rows.toMember(95, back(), ConntrackFlows.toRemembered(), rows.beginAnew(toOwner()));
+        conntrack.forward(95, reply(), ConntrackFlows.toRemembered(), conntrack.forceCommit(toOwner()));
     }
 
-    /** Returns the actions that turn the packet round and have the tracker look at it as if it had not seen it. */
-    private Action[] swappedThen(Action then) {
-        List<Action> actions = new ArrayList<>(rows.swapped());
+    /** Returns the actions that reverse the packet, clear its conntrack state and apply another action. */
+    private Action[] reverseThen(Action then) {
+        List<Action> actions = new ArrayList<>(conntrack.reverse());
         actions.add(then);
         return actions.toArray(Action[]::new);
     }

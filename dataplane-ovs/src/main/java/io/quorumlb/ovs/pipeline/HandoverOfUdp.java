@@ -6,32 +6,34 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import java.util.List;
 
 /**
- * Flows of UDP keep their member while their slots change hands. They have no first packet: for some seconds after a
- * change each that the tracker does not know counts as older, and from then on as new. A silent one is forgotten after
- * a minute.
+ * The UDP flows of table 12. UDP has no handshake, so an unknown flow counts as older than the change for a few
+ * seconds, and after that as new. An entry expires after one idle minute. Serves clusters with level 1 nodes.
  */
 final class HandoverOfUdp {
     private HandoverOfUdp() {}
 
     /**
-     * Adds the rows.
+     * Adds the flows.
      *
-     * @param changes whether slots of the pool have changed hands: all its flows are asked about then
-     * @param remembering listeners whose flows are remembered at all times
+     * @param changes whether slots of the pool have moved, in which case all its UDP packets are looked up
+     * @param remembering the listeners whose UDP flows are tracked at all times
      */
-    static void add(ConntrackFlows rows, Handover handover, boolean changes, List<ServedListener> remembering) {
+    static void add(ConntrackFlows conntrack, Handover handover, boolean changes, List<ServedListener> remembering) {
         if (changes) {
-            rows.asked(rows.untracked());
+            conntrack.addLookup(conntrack.untracked());
         } else {
-            remembering.forEach(listener -> rows.asked(rows.untracked().with(Field.REG3, listener.id())));
+            remembering.forEach(
+                    listener -> conntrack.addLookup(conntrack.untracked().with(Field.REG3, listener.id())));
         }
-        // From now on it is the owner's, and stays so when the lost one is back.
-        Action begin = rows.remember(new Action.Move(Field.REG2, Field.CT_MARK));
-        handover.lost().forEach(member -> rows.toMember(102, ConntrackFlows.ofMember(rows.tracked(), member), begin));
-        rows.toMember(
+        // The flow moves to the owner, and stays there when the lost member returns.
+        Action assignToOwner = conntrack.commit(new Action.Move(Field.REG2, Field.CT_MARK));
+        handover.lost()
+                .forEach(member ->
+                        conntrack.forward(102, ConntrackFlows.ofMember(conntrack.tracked(), member), assignToOwner));
+        conntrack.forward(
                 100,
-                ConntrackFlows.ofMember(rows.tracked(), 0),
-                changes && handover.learning() ? rows.stay() : new Action[] {begin});
-        rows.remembered(handover);
+                ConntrackFlows.ofMember(conntrack.tracked(), 0),
+                changes && handover.learning() ? conntrack.keepOnPreviousOwner() : new Action[] {assignToOwner});
+        conntrack.addKnown(handover);
     }
 }

@@ -114,8 +114,8 @@ final class NatMemberFlows {
         List<Action> all = new ArrayList<>(List.of(actions));
         boolean first = shared.rank(listener) == 0;
         if (!first) {
-            all.addAll(SharedPortRequestFlows.prepared());
-            sharedPortFlows().asked();
+            all.addAll(SharedPortRequestFlows.prepare());
+            sharedPortFlows().addRequests();
         }
         flows.add(
                 PipelineTable.MEMBER,
@@ -150,10 +150,10 @@ final class NatMemberFlows {
         }
         var replyFlows = new SharedPortReplyFlows(transport(), poolId, member.id(), zones, flows);
         if (shared.rank(listener) == 0) {
-            replyFlows.first(priority, replies, actions);
+            replyFlows.addFirst(priority, replies, actions);
         } else {
-            replyFlows.further(listener.id(), replies, actions);
-            sharedPortFlows().heard(ofMember);
+            replyFlows.addOther(listener.id(), replies, actions);
+            sharedPortFlows().addAnnouncements(ofMember);
         }
     }
 }

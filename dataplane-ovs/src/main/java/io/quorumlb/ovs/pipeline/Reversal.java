@@ -6,11 +6,13 @@ import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import java.util.List;
 
-/** Turns a packet round, so that the connection tracker takes it for one of the other side. */
+/** Reverses a packet, so that conntrack takes it for one of the opposite direction. */
 final class Reversal {
     private Reversal() {}
 
-    /** Returns the actions that swap addresses and ports; what the tracker has said of the packet is forgotten. */
+    /**
+     * Returns the actions that swap addresses and ports. They clear the conntrack state and overwrite {@code xxreg2}.
+     */
     static List<Action> of(IpFamily family, Protocol transport) {
         Field source = Headers.source(family);
         Field destination = Headers.destination(family);

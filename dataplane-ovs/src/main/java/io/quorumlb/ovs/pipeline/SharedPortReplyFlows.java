@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * Table 16, and its entry from table 15: finds the VIP of a reply when several listeners share a member port. A
- * connection that conntrack does not know belongs to the first listener.
+ * connection that conntrack does not know belongs to the first listener. Serves clusters with level 1 nodes.
  */
 final class SharedPortReplyFlows {
     private static final int SYN_ACK = SharedPortRequestFlows.SYN | SharedPortRequestFlows.ACK;
@@ -31,45 +31,44 @@ final class SharedPortReplyFlows {
     }
 
     /**
-     * Adds the rows of the first listener, which ask the tracker.
+     * Adds the conntrack lookups and the first listener's translation.
      *
-     * @param priority of the replies in table 15
-     * @param replies of the member, by the ports that all the listeners share
-     * @param fromVip what makes them the listener's
+     * @param priority the priority of the replies in table 15
+     * @param replies matches the member's packets from the shared ports
+     * @param fromVip writes the listener's VIP and port
      */
-    void first(int priority, Match replies, Action... fromVip) {
-        ask(PipelineTable.UN_DNAT, priority, replies, List.of(), zones.established());
+    void addFirst(int priority, Match replies, Action... fromVip) {
+        addLookup(PipelineTable.UN_DNAT, priority, replies, List.of(), zones.established());
         if (transport == Protocol.TCP) {
-            ask(
+            addLookup(
                     PipelineTable.UN_DNAT,
                     priority + 1,
                     replies.with(Field.TCP_FLAGS, SYN_ACK, SYN_ACK),
                     List.of(new Action.SetField(Field.REG1, 1)),
                     zones.opening());
-            // A member that refuses a connection ends what has not begun.
-            ask(
+            // A reset that refuses a connection belongs to a handshake.
+            addLookup(
                     PipelineTable.ANSWERING_VIP,
                     90,
                     replies.with(Field.REG1, 0)
                             .with(Field.TCP_FLAGS, SharedPortRequestFlows.RST, SharedPortRequestFlows.RST),
                     List.of(new Action.ConntrackClear(), new Action.SetField(Field.REG1, 1)),
                     zones.opening());
-            // The client has had this port before, in a connection to another listener. This makes no entry where there
-            // is none.
-            List<Action> anew = new ArrayList<>(
-                    List.of(new Action.ConntrackClear(), VipConntrackMarks.remember(zones.established(), 0)));
-            anew.addAll(List.of(fromVip));
-            answer(90, replies.with(Field.TCP_FLAGS, SYN_ACK, SYN_ACK), anew);
+            // Clears the mark of an earlier connection from the same port. A SYN-ACK never creates an entry.
+            List<Action> reset = new ArrayList<>(
+                    List.of(new Action.ConntrackClear(), VipConntrackMarks.commit(zones.established(), 0)));
+            reset.addAll(List.of(fromVip));
+            addTranslation(90, replies.with(Field.TCP_FLAGS, SYN_ACK, SYN_ACK), reset);
         }
-        answer(10, replies, List.of(fromVip));
+        addTranslation(10, replies, List.of(fromVip));
     }
 
-    /** Adds the row of another listener. */
-    void further(int listenerId, Match replies, Action... fromVip) {
-        answer(100, replies.with(Field.CT_MARK, listenerId), List.of(fromVip));
+    /** Adds the translation of a listener other than the first. */
+    void addOther(int listenerId, Match replies, Action... fromVip) {
+        addTranslation(100, replies.with(Field.CT_MARK, listenerId), List.of(fromVip));
     }
 
-    private void ask(PipelineTable table, int priority, Match match, List<Action> before, int zone) {
+    private void addLookup(PipelineTable table, int priority, Match match, List<Action> before, int zone) {
         List<Action> actions = new ArrayList<>(before);
         actions.add(new Action.Conntrack(zone, PipelineTable.ANSWERING_VIP.id()));
         flows.add(
@@ -80,7 +79,7 @@ final class SharedPortReplyFlows {
                 new Instruction.ApplyActions(actions));
     }
 
-    private void answer(int priority, Match match, List<Action> actions) {
+    private void addTranslation(int priority, Match match, List<Action> actions) {
         flows.add(
                 PipelineTable.ANSWERING_VIP,
                 priority,

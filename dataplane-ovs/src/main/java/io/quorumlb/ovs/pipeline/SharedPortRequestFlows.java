@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * Table 14, and the table 0 flows for other nodes' announcements: records the connections to a listener that is not the
- * first on its member port.
+ * first on its member port. Serves clusters with level 1 nodes.
  */
 final class SharedPortRequestFlows {
     static final int FIN = 0x01;
@@ -23,7 +23,7 @@ final class SharedPortRequestFlows {
     static final int RST = 0x04;
     static final int ACK = 0x10;
 
-    private static final int HEARD = 960;
+    private static final int ANNOUNCEMENT = 960;
     private static final int UNTRACKED = 0;
     private static final int TRACKED = ConntrackFlows.TRACKED;
 
@@ -33,7 +33,7 @@ final class SharedPortRequestFlows {
     private final int rank;
     private final Protocol transport;
     private final long cookie;
-    private final VipConntrackMarks memory;
+    private final VipConntrackMarks marks;
     private final IpFamily family;
     private final ConntrackZones zones;
     private final FlowList flows;
@@ -56,44 +56,51 @@ final class SharedPortRequestFlows {
         this.flows = flows;
         family = member.address().family();
         cookie = Cookie.of(Cookie.Kind.ASKED_VIP, poolId, member.id());
-        memory = new VipConntrackMarks(zones, family, transport, listener.id());
+        marks = new VipConntrackMarks(zones, family, transport, listener.id());
     }
 
-    /** Returns the last actions of the row in table 13. What the tracker has said in a handover is of no use here. */
-    static List<Action> prepared() {
-        // The datapath needs one entry for all slots of the member then.
+    /** Returns the last actions of the flow in table 13, which clear the conntrack state of a handover. */
+    static List<Action> prepare() {
+        // The datapath then needs one flow for all slots of the member.
         return List.of(new Action.SetField(Field.REG1, 0), new Action.ConntrackClear());
     }
 
-    /** Adds the rows of packets that clients send by way of this node. */
-    void asked() {
-        row(120, in(UNTRACKED), new Action.Conntrack(zones.announced(), PipelineTable.ASKED_VIP.id()));
+    /** Adds the flows for the requests that this node forwards. */
+    void addRequests() {
+        add(120, in(UNTRACKED), new Action.Conntrack(zones.announced(), PipelineTable.ASKED_VIP.id()));
         Match known = in(TRACKED).with(Field.CT_MARK, listener.id());
-        List<Action> told =
-                List.of(new Action.ConntrackClear(), VipConntrackMarks.remember(zones.announced(), listener.id()));
+        List<Action> markAnnounced =
+                List.of(new Action.ConntrackClear(), VipConntrackMarks.commit(zones.announced(), listener.id()));
         switch (transport) {
             case TCP -> {
-                onwards(110, known.with(Field.TCP_FLAGS, 0, FIN | RST), Stream.of());
-                // What follows it is told once more. Linux takes that for valid only if it seems to answer the SYN.
-                onwards(
+                forward(110, known.with(Field.TCP_FLAGS, 0, FIN | RST), Stream.of());
+                // The next packet is announced again. Linux accepts it only if it looks like a reply to the SYN.
+                forward(
                         130,
                         in(UNTRACKED).with(Field.TCP_FLAGS, SYN, SYN | ACK),
                         Stream.of(
-                                memory.tell(segment, rank),
-                                List.of(VipConntrackMarks.remember(zones.announced(), 0)),
-                                memory.begun()));
-                onwards(
+                                marks.announce(segment, rank),
+                                List.of(VipConntrackMarks.commit(zones.announced(), 0)),
+                                marks.commitHandshake()));
+                forward(
                         101,
                         in(TRACKED).with(Field.TCP_FLAGS, 0, FIN),
-                        Stream.of(told, memory.tell(segment, rank), memory.goesOn()));
-                onwards(100, in(TRACKED), Stream.of(told, memory.tell(segment, rank), memory.bothSides()));
-            }
-            case UDP -> {
-                onwards(110, known, Stream.of());
-                onwards(
+                        Stream.of(markAnnounced, marks.announce(segment, rank), marks.commitEstablished()));
+                forward(
                         100,
                         in(TRACKED),
-                        Stream.of(told, memory.tell(segment, rank), memory.flow(), Reversal.of(family, transport)));
+                        Stream.of(markAnnounced, marks.announce(segment, rank), marks.commitBothDirections()));
+            }
+            case UDP -> {
+                forward(110, known, Stream.of());
+                forward(
+                        100,
+                        in(TRACKED),
+                        Stream.of(
+                                markAnnounced,
+                                marks.announce(segment, rank),
+                                marks.commitUdp(),
+                                Reversal.of(family, transport)));
             }
         }
     }
@@ -105,8 +112,8 @@ final class SharedPortRequestFlows {
                 .with(Field.CT_STATE, state, TRACKED);
     }
 
-    /** Adds a row that does some lists of actions and lets the packet go on to its member. */
-    private void onwards(int priority, Match match, Stream<List<Action>> parts) {
+    /** Adds a flow that applies the lists of actions and forwards the packet to its member. */
+    private void forward(int priority, Match match, Stream<List<Action>> parts) {
         List<Action> actions = parts.flatMap(List::stream).toList();
         Instruction next = Pipeline.goTo(PipelineTable.TTL);
         Instruction[] instructions = actions.isEmpty()
@@ -115,30 +122,30 @@ final class SharedPortRequestFlows {
         flows.add(PipelineTable.ASKED_VIP, priority, match, cookie, instructions);
     }
 
-    private void row(int priority, Match match, Action... actions) {
+    private void add(int priority, Match match, Action... actions) {
         flows.add(PipelineTable.ASKED_VIP, priority, match, cookie, Instruction.ApplyActions.of(actions));
     }
 
     /**
-     * Adds the rows of what other nodes tell.
+     * Adds the flows that record other nodes' announcements.
      *
-     * @param replies of the member to the listener
+     * @param replies matches the member's replies to the listener
      */
-    void heard(Match replies) {
-        Match told = replies.with(Field.IN_PORT, segment.number())
+    void addAnnouncements(Match replies) {
+        Match announced = replies.with(Field.IN_PORT, segment.number())
                 .with(Field.ETH_DST, VipConntrackMarks.BROADCAST.value())
                 .with(Field.IP_TTL, rank);
         switch (transport) {
             case TCP -> {
-                heard(HEARD + 2, told.with(Field.TCP_FLAGS, SYN, SYN), memory.begun());
-                heard(HEARD + 1, told.with(Field.TCP_FLAGS, 0, FIN), memory.goesOn());
-                heard(HEARD, told, memory.bothSides());
+                addIngress(ANNOUNCEMENT + 2, announced.with(Field.TCP_FLAGS, SYN, SYN), marks.commitHandshake());
+                addIngress(ANNOUNCEMENT + 1, announced.with(Field.TCP_FLAGS, 0, FIN), marks.commitEstablished());
+                addIngress(ANNOUNCEMENT, announced, marks.commitBothDirections());
             }
-            case UDP -> heard(HEARD, told, memory.flow());
+            case UDP -> addIngress(ANNOUNCEMENT, announced, marks.commitUdp());
         }
     }
 
-    private void heard(int priority, Match match, List<Action> actions) {
+    private void addIngress(int priority, Match match, List<Action> actions) {
         flows.add(PipelineTable.INGRESS, priority, match, cookie, new Instruction.ApplyActions(actions));
     }
 }

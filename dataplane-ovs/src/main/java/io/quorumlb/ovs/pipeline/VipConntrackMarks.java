@@ -14,7 +14,7 @@ import java.util.List;
 /**
  * Builds the conntrack actions for connections to a listener that is not the first on its member port. The connection's
  * mark holds the listener ID. Replies can arrive at any node, so the node that forwards the requests announces the
- * connection with a frame on the member's segment.
+ * connection with a frame on the member's segment. Serves clusters with level 1 nodes.
  */
 final class VipConntrackMarks {
     static final MacAddress BROADCAST = new MacAddress(0xffff_ffff_ffffL);
@@ -31,21 +31,20 @@ final class VipConntrackMarks {
         this.listener = listener;
     }
 
-    /** Returns the action that writes a listener down, 0 for the first. */
-    static Action remember(int zone, int listener) {
+    /** Returns the action that commits the connection with a listener ID as its mark, 0 for the first listener. */
+    static Action commit(int zone, int listener) {
         return new Action.Conntrack(
                 zone, Action.Conntrack.NO_RECIRCULATION, true, List.of(new Action.SetField(Field.CT_MARK, listener)));
     }
 
     /**
-     * Returns the actions by which a node tells the others what a packet on its way to a member has asked: the packet
-     * as the member would send it, to everybody on the segment. No host takes a packet that is not for its own address.
-     * The packet stays so.
+     * Returns the actions that announce a translated request to the other nodes: they reverse it and broadcast it on
+     * the segment. No host accepts the frame, because its IP destination is the client. The packet stays reversed.
      *
-     * @param segment the member's
-     * @param rank of the listener, in place of the time to live
+     * @param segment the port of the member's segment
+     * @param rank the listener's rank, which replaces the TTL
      */
-    List<Action> tell(Port segment, int rank) {
+    List<Action> announce(Port segment, int rank) {
         List<Action> actions = new ArrayList<>(Reversal.of(family, transport));
         Collections.addAll(
                 actions,
@@ -58,40 +57,36 @@ final class VipConntrackMarks {
         return actions;
     }
 
-    /**
-     * Returns the actions that remember a SYN that looks as if the member had sent it; it is the client's again then.
-     */
-    List<Action> begun() {
+    /** Returns the actions that restore the direction of a reversed SYN and commit it as a handshake. */
+    List<Action> commitHandshake() {
         List<Action> actions = new ArrayList<>(Reversal.of(family, transport));
-        actions.add(remember(zones.opening(), listener));
+        actions.add(commit(zones.opening(), listener));
         return actions;
     }
 
-    /** Returns the same for a packet of a connection that goes on: it begins no longer. */
-    List<Action> goesOn() {
-        // As the member's: as the client's it would keep the entry for a day.
-        List<Action> actions = new ArrayList<>(List.of(new Action.ConntrackClear(), remember(zones.opening(), 0)));
-        actions.addAll(bothSides());
+    /** Returns the actions that turn a handshake into an established connection, given a reversed packet. */
+    List<Action> commitEstablished() {
+        // Committed in the member's direction: in the client's, the handshake entry would last a day.
+        List<Action> actions = new ArrayList<>(List.of(new Action.ConntrackClear(), commit(zones.opening(), 0)));
+        actions.addAll(commitBothDirections());
         return actions;
     }
 
     /**
-     * Returns the same for the end of a connection. The tracker forgets soon what only one side was heard of, and late
-     * what only one side has ended: so it is shown each packet from both.
+     * Returns the actions that commit a reversed packet in both directions and restore its direction. Conntrack expires
+     * an unanswered connection early and a half-closed one late.
      */
-    List<Action> bothSides() {
+    List<Action> commitBothDirections() {
         List<Action> actions = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             actions.addAll(Reversal.of(family, transport));
-            actions.add(remember(zones.established(), listener));
+            actions.add(commit(zones.established(), listener));
         }
         return actions;
     }
 
-    /**
-     * Returns the same for a flow of UDP, whose packet stays the member's: seen from one side it is kept for longer.
-     */
-    List<Action> flow() {
-        return List.of(new Action.ConntrackClear(), remember(zones.established(), listener));
+    /** Returns the actions that commit a reversed UDP packet, which stays reversed. An unanswered flow lasts longer. */
+    List<Action> commitUdp() {
+        return List.of(new Action.ConntrackClear(), commit(zones.established(), listener));
     }
 }
