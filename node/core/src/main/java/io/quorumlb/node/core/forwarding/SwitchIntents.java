@@ -269,7 +269,7 @@ public final class SwitchIntents {
                 step.settings.conntrackZones(),
                 step.log.cluster().featureLevel() >= SEGMENT_CLIENTS_LEVEL,
                 VipProbePaths.desired(step, snapshot, segments),
-                Optional.empty()));
+                ReplicationPaths.desired(step, segments)));
     }
 
     private static ServedListener served(Model model, Listener listener) {

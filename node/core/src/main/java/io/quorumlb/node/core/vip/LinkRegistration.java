@@ -41,7 +41,8 @@ final class LinkRegistration {
     }
 
     private static boolean areNeeded(ClusterState cluster, SortedMap<NodeId, SortedMap<String, NodeLink>> reported) {
-        return !cluster.nodeLinks().isEmpty()
+        return cluster.connectionTag().isPresent()
+                || !cluster.nodeLinks().isEmpty()
                 || !cluster.model().ownedVips().isEmpty()
                 || reported.values().stream()
                         .flatMap(links -> links.values().stream())

@@ -1,0 +1,77 @@
+package io.quorumlb.node.core.forwarding;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.ovs.connection.Replication;
+import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
+import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * Derives the paths on which the switch exchanges copies of connections. They follow from the committed links, so a
+ * restarted controller finds the same flows.
+ */
+final class ReplicationPaths {
+    private ReplicationPaths() {}
+
+    /** Returns the desired replication; empty while the cluster uses the released flows. */
+    static Optional<Replication> desired(StepContext step, SortedMap<String, SegmentPort> ports) {
+        ClusterState cluster = step.log.cluster();
+        if (cluster.connectionTag().isEmpty()) {
+            return Optional.empty();
+        }
+        List<Segment> segments = byPreference(cluster.model());
+        List<Replication.Peer> receivers = new ArrayList<>();
+        List<Replication.Peer> senders = new ArrayList<>();
+        for (NodeId node : cluster.nodeLinks().keySet()) {
+            if (!node.equals(step.settings.self())) {
+                List<Replication.Peer> paths = paths(cluster, node, segments, ports);
+                senders.addAll(paths);
+                paths.stream().findFirst().ifPresent(receivers::add);
+            }
+        }
+        return Optional.of(new Replication(
+                cluster.connectionTag().getAsLong(),
+                receivers,
+                senders.stream().distinct().toList(),
+                false));
+    }
+
+    /**
+     * Returns the segments, those with members or owned VIPs first. A node whose link to one of them fails leaves
+     * service, whereas nothing tests the link to an unused segment.
+     */
+    private static List<Segment> byPreference(Model model) {
+        return model.segments().values().stream()
+                .sorted(Comparator.comparing(segment -> !isUsed(model, segment)))
+                .toList();
+    }
+
+    private static boolean isUsed(Model model, Segment segment) {
+        return model.ownedVips().containsValue(segment)
+                || model.members().values().stream()
+                        .anyMatch(member -> member.segmentId() == segment.id() && !member.retired());
+    }
+
+    private static List<Replication.Peer> paths(
+            ClusterState cluster, NodeId node, List<Segment> segments, SortedMap<String, SegmentPort> ports) {
+        List<Replication.Peer> paths = new ArrayList<>();
+        for (Segment segment : segments) {
+            SegmentPort attached = ports.get(segment.name());
+            if (attached != null) {
+                Port port = attached.port();
+                cluster.ownership()
+                        .mac(node, segment.name())
+                        .ifPresent(remote -> paths.add(new Replication.Peer(port.number(), port.mac(), remote)));
+            }
+        }
+        return paths;
+    }
+}
