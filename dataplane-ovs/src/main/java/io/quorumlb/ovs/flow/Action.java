@@ -200,7 +200,7 @@ public sealed interface Action {
     /**
      * The {@code ct} action: passes the packet through conntrack.
      *
-     * @param zone conntrack zone, 0..65535
+     * @param zone conntrack zone, 0..65535, or {@link #ZONE_IN_REGISTER}
      * @param next table to recirculate to with the conntrack fields set; {@link #NO_RECIRCULATION} continues with the
      *     next action and leaves them unset
      * @param commit whether to commit the connection
@@ -213,10 +213,16 @@ public sealed interface Action {
         /** Table number that means no recirculation. */
         public static final int NO_RECIRCULATION = 0xff;
 
+        /** Zone number that means the low 16 bits of {@link #ZONE_REGISTER}. */
+        public static final int ZONE_IN_REGISTER = -1;
+
+        /** The only register from which a zone is read. */
+        public static final Field ZONE_REGISTER = Field.REG6;
+
         /** Checks the ranges and copies the list. */
         public Conntrack {
             onCommit = List.copyOf(onCommit);
-            if (zone < 0 || zone > 0xffff || next < 0 || next > NO_RECIRCULATION) {
+            if (zone < ZONE_IN_REGISTER || zone > 0xffff || next < 0 || next > NO_RECIRCULATION) {
                 throw new IllegalArgumentException("ct: zone %d or table %d is out of range".formatted(zone, next));
             }
             if (!commit
@@ -253,7 +259,8 @@ public sealed interface Action {
                     ? ""
                     : onCommit.stream().map(Action::toString).collect(Collectors.joining(",", ",exec(", ")"));
             return "ct(" + (commit ? "commit," : "") + (force ? "force," : "")
-                    + (next == NO_RECIRCULATION ? "" : "table=" + next + ",") + "zone=" + zone
+                    + (next == NO_RECIRCULATION ? "" : "table=" + next + ",") + "zone="
+                    + (zone == ZONE_IN_REGISTER ? ZONE_REGISTER.ovsName() + "[0..15]" : zone)
                     + nat.map(translation -> "," + translation).orElse("") + exec + ")";
         }
     }
@@ -263,6 +270,58 @@ public sealed interface Action {
         @Override
         public String toString() {
             return "ct_clear";
+        }
+    }
+
+    /** Runs actions on a copy of the packet and its registers, which leaves the original unchanged. */
+    record Clone(List<Action> actions) implements Action {
+        /** Copies the list. */
+        public Clone {
+            actions = List.copyOf(actions);
+        }
+
+        @Override
+        public String toString() {
+            return actions.stream().map(Action::toString).collect(Collectors.joining(",", "clone(", ")"));
+        }
+    }
+
+    /** Pushes a whole field onto the packet's stack. */
+    record Push(Field field) implements Action {
+        @Override
+        public String toString() {
+            return "push:" + field.ovsName() + "[]";
+        }
+    }
+
+    /** Pops the top of the packet's stack into a whole field. */
+    record Pop(Field field) implements Action {
+        @Override
+        public String toString() {
+            return "pop:" + field.ovsName() + "[]";
+        }
+    }
+
+    /** A header that {@link Encap} adds. */
+    enum Header {
+        ETHERNET,
+        /** A network service header (RFC 8300) with four context words. */
+        NSH
+    }
+
+    /** Adds an outer header whose fields are zero. */
+    record Encap(Header header) implements Action {
+        @Override
+        public String toString() {
+            return header == Header.NSH ? "encap(nsh)" : "encap(ethernet)";
+        }
+    }
+
+    /** Removes the outermost header. After an NSH, the switch recirculates the packet to parse its payload. */
+    record Decap() implements Action {
+        @Override
+        public String toString() {
+            return "decap()";
         }
     }
 

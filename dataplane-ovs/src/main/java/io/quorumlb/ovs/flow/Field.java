@@ -42,16 +42,25 @@ public enum Field {
     ARP_TPA("arp_tpa", OxmClass.OPENFLOW_BASIC, 23, 32, Format.IPV4),
     ARP_SHA("arp_sha", OxmClass.OPENFLOW_BASIC, 24, 48, Format.MAC),
     ARP_THA("arp_tha", OxmClass.OPENFLOW_BASIC, 25, 48, Format.MAC),
+    /** The service path ID of a network service header (RFC 8300). Only the low 24 bits exist. */
+    NSH_SPI("nsh_spi", OxmClass.NSH, 4, 32, Format.HEX),
+    NSH_SI("nsh_si", OxmClass.NSH, 5, 8, Format.DECIMAL),
+    NSH_C1("nsh_c1", OxmClass.NSH, 6, 32, Format.HEX),
+    NSH_C2("nsh_c2", OxmClass.NSH, 7, 32, Format.HEX),
+    NSH_C3("nsh_c3", OxmClass.NSH, 8, 32, Format.HEX),
+    NSH_C4("nsh_c4", OxmClass.NSH, 9, 32, Format.HEX),
     REG0("reg0", OxmClass.NXM_1, 0, 32, Format.HEX),
     REG1("reg1", OxmClass.NXM_1, 1, 32, Format.HEX),
     REG2("reg2", OxmClass.NXM_1, 2, 32, Format.HEX),
     REG3("reg3", OxmClass.NXM_1, 3, 32, Format.HEX),
     REG4("reg4", OxmClass.NXM_1, 4, 32, Format.HEX),
     REG5("reg5", OxmClass.NXM_1, 5, 32, Format.HEX),
+    REG6("reg6", OxmClass.NXM_1, 6, 32, Format.HEX),
     REG7("reg7", OxmClass.NXM_1, 7, 32, Format.HEX),
     REG12("reg12", OxmClass.NXM_1, 12, 32, Format.HEX),
     REG13("reg13", OxmClass.NXM_1, 13, 32, Format.HEX),
     REG14("reg14", OxmClass.NXM_1, 14, 32, Format.HEX),
+    REG15("reg15", OxmClass.NXM_1, 15, 32, Format.HEX),
     XXREG2("xxreg2", OxmClass.NXM_1, 113, 128, Format.HEX),
     /** The packet's conntrack state: see {@link Action.Conntrack}. */
     CT_STATE("ct_state", OxmClass.NXM_1, 105, 32, Format.HEX),
@@ -85,7 +94,7 @@ public enum Field {
         return ovsName;
     }
 
-    /** Returns the class of the OXM header: 0x8000 is OpenFlow basic, 1 is Nicira, 0x1000 is Ericsson. */
+    /** Returns the class of the OXM header: 0x8000 is OpenFlow basic, 1 is Nicira, 0x1000 is Ericsson, 0xffff is the NSH experimenter. */
     public int oxmClass() {
         return oxmClass;
     }
@@ -137,6 +146,7 @@ public enum Field {
         static final int OPENFLOW_BASIC = 0x8000;
         static final int NXM_1 = 0x0001;
         static final int ERICSSON = 0x1000;
+        static final int NSH = 0xffff;
     }
 
     private enum Format {

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Encodes and decodes actions (OpenFlow 1.5.1, 7.2.6, and the Nicira extensions for multipath, resubmit and conntrack).
+ * Encodes and decodes actions (OpenFlow 1.5.1, 7.2.6, and the Nicira extensions that the pipeline uses).
  */
 final class ActionCodec {
     static final int OFPAT_OUTPUT = 0;
@@ -25,8 +25,19 @@ final class ActionCodec {
 
     private static final int NXAST_MULTIPATH = 10;
     private static final int NXAST_RESUBMIT_TABLE = 14;
+    private static final int NXAST_STACK_PUSH = 27;
+    private static final int NXAST_STACK_POP = 28;
     private static final int NXAST_CT = 35;
+    private static final int NXAST_CLONE = 42;
     private static final int NXAST_CT_CLEAR = 43;
+    private static final int NXAST_ENCAP = 46;
+    private static final int NXAST_DECAP = 47;
+    private static final int PT_ETHERNET = 0;
+    private static final int PT_NSH = 0x1_894f;
+    private static final int PT_USE_NEXT_PROTO = 0xfffe;
+    /** Offset 0 in the high ten bits, width minus one in the low six. */
+    private static final int LOW_16_BITS = 15;
+
     private static final int NX_CT_F_COMMIT = 1;
     private static final int NX_CT_F_FORCE = 2;
     private static final int CT_CLEAR_LENGTH = 16;
@@ -67,6 +78,17 @@ final class ActionCodec {
                 LearnCodec.encode(learn, out.writeInt(Wire.NX_VENDOR_ID));
                 finish(start, out);
             }
+            case Action.Clone(List<Action> actions) -> {
+                int start = beginNicira(NXAST_CLONE, out);
+                out.writeZero(6);
+                actions.forEach(inner -> encode(inner, out));
+                finish(start, out);
+            }
+            case Action.Push(Field field) -> stack(NXAST_STACK_PUSH, field, out);
+            case Action.Pop(Field field) -> stack(NXAST_STACK_POP, field, out);
+            case Action.Encap(Action.Header header) ->
+                packetType(NXAST_ENCAP, header == Action.Header.NSH ? PT_NSH : PT_ETHERNET, out);
+            case Action.Decap() -> packetType(NXAST_DECAP, PT_USE_NEXT_PROTO, out);
             case Action.DecTtl() ->
                 out.writeShort(OFPAT_DEC_NW_TTL).writeShort(8).writeZero(4);
             case Action.SetField set
@@ -84,7 +106,8 @@ final class ActionCodec {
                 int start = begin(OFPAT_COPY_FIELD, out);
                 out.writeShort(move.bits()).writeShort(move.sourceOffset()).writeShort(move.destinationOffset());
                 out.writeZero(2);
-                out.writeInt(OxmCodec.header(move.source())).writeInt(OxmCodec.header(move.destination()));
+                OxmCodec.encodeName(move.source(), out);
+                OxmCodec.encodeName(move.destination(), out);
                 finish(start, out);
             }
             case Action.Multipath(var fields, int basis, int maxLink, Field register) -> {
@@ -107,15 +130,35 @@ final class ActionCodec {
         out.writeInt(Wire.NX_VENDOR_ID)
                 .writeShort(NXAST_CT)
                 .writeShort((conntrack.commit() ? NX_CT_F_COMMIT : 0) | (conntrack.force() ? NX_CT_F_FORCE : 0));
-        // The zone is an immediate value, and there is no ALG.
-        out.writeInt(0)
-                .writeShort(conntrack.zone())
-                .writeByte(conntrack.next())
-                .writeZero(3)
-                .writeShort(0);
+        if (conntrack.zone() == Action.Conntrack.ZONE_IN_REGISTER) {
+            out.writeInt(OxmCodec.header(Action.Conntrack.ZONE_REGISTER)).writeShort(LOW_16_BITS);
+        } else {
+            out.writeInt(0).writeShort(conntrack.zone());
+        }
+        // There is no ALG.
+        out.writeByte(conntrack.next()).writeZero(3).writeShort(0);
         conntrack.nat().ifPresent(nat -> NatCodec.encode(nat, out));
         conntrack.onCommit().forEach(action -> encode(action, out));
         finish(start, out);
+    }
+
+    private static void stack(int subtype, Field field, ByteBuf out) {
+        int start = beginNicira(subtype, out);
+        OxmCodec.encodeName(field, out.writeShort(0));
+        out.writeShort(field.bits());
+        finish(start, out);
+    }
+
+    private static void packetType(int subtype, int type, ByteBuf out) {
+        int start = beginNicira(subtype, out);
+        out.writeShort(0).writeInt(type);
+        finish(start, out);
+    }
+
+    private static int beginNicira(int subtype, ByteBuf out) {
+        int start = begin(OFPAT_EXPERIMENTER, out);
+        out.writeInt(Wire.NX_VENDOR_ID).writeShort(subtype);
+        return start;
     }
 
     private static void output(int port, int bytesToController, ByteBuf out) {
@@ -140,18 +183,23 @@ final class ActionCodec {
      * @throws MalformedMessageException if a length is wrong
      */
     static List<Action> decodeAll(ByteBuf in) {
+        return decodeAll(in, false);
+    }
+
+    /** This program nests no clone in another action, so it does not decode one there, which bounds the recursion. */
+    private static List<Action> decodeAll(ByteBuf in, boolean nested) {
         var actions = new ArrayList<Action>();
         while (in.isReadable()) {
             ByteBuf action = Wire.sliceTlv(in, LENGTH_MIN, "action");
             int start = action.readerIndex();
             int length = action.readableBytes();
-            Optional<Action> known = decode(action);
+            Optional<Action> known = decode(action, nested);
             actions.add(known.orElseGet(() -> new Action.Unrecognised(ByteBufUtil.hexDump(action, start, length))));
         }
         return actions;
     }
 
-    private static Optional<Action> decode(ByteBuf in) {
+    private static Optional<Action> decode(ByteBuf in, boolean nested) {
         int type = in.readUnsignedShort();
         in.skipBytes(2);
         return switch (type) {
@@ -161,7 +209,7 @@ final class ActionCodec {
             case OFPAT_COPY_FIELD -> decodeMove(in);
             case OFPAT_GROUP -> Optional.of(new Action.ToGroup(in.readInt()));
             case OFPAT_METER -> Optional.of(new Action.ToMeter(in.readInt()));
-            case OFPAT_EXPERIMENTER -> decodeNicira(in);
+            case OFPAT_EXPERIMENTER -> decodeNicira(in, nested);
             default -> Optional.empty();
         };
     }
@@ -193,15 +241,15 @@ final class ActionCodec {
         int sourceOffset = in.readUnsignedShort();
         int destinationOffset = in.readUnsignedShort();
         in.skipBytes(2);
-        Optional<Field> source = OxmCodec.field(in.readInt());
+        Optional<Field> source = OxmCodec.decodeName(in);
         if (source.isEmpty()) {
             return Optional.empty();
         }
-        return OxmCodec.field(in.readInt())
+        return OxmCodec.decodeName(in)
                 .map(destination -> new Action.Move(source.get(), sourceOffset, destination, destinationOffset, bits));
     }
 
-    private static Optional<Action> decodeNicira(ByteBuf in) {
+    private static Optional<Action> decodeNicira(ByteBuf in, boolean nested) {
         if (in.readInt() != Wire.NX_VENDOR_ID) {
             return Optional.empty();
         }
@@ -211,8 +259,28 @@ final class ActionCodec {
             case NXAST_RESUBMIT_TABLE -> decodeResubmit(in);
             case NXAST_CT -> decodeConntrack(in);
             case NXAST_CT_CLEAR -> Optional.of(new Action.ConntrackClear());
+            case NXAST_CLONE ->
+                nested ? Optional.empty() : Optional.of(new Action.Clone(decodeAll(in.skipBytes(6), true)));
+            case NXAST_STACK_PUSH -> decodeWholeField(in).map(Action.Push::new);
+            case NXAST_STACK_POP -> decodeWholeField(in).map(Action.Pop::new);
+            case NXAST_ENCAP -> decodeEncap(in);
+            case NXAST_DECAP ->
+                in.skipBytes(2).readInt() == PT_USE_NEXT_PROTO ? Optional.of(new Action.Decap()) : Optional.empty();
             default -> Optional.empty();
         };
+    }
+
+    private static Optional<Field> decodeWholeField(ByteBuf in) {
+        int offset = in.readUnsignedShort();
+        return OxmCodec.decodeName(in).filter(field -> offset == 0 && in.readUnsignedShort() == field.bits());
+    }
+
+    private static Optional<Action> decodeEncap(ByteBuf in) {
+        int headerSize = in.readUnsignedShort();
+        int type = in.readInt();
+        return headerSize != 0 || in.isReadable() || (type != PT_NSH && type != PT_ETHERNET)
+                ? Optional.empty()
+                : Optional.of(new Action.Encap(type == PT_NSH ? Action.Header.NSH : Action.Header.ETHERNET));
     }
 
     private static Optional<Action> decodeConntrack(ByteBuf in) {
@@ -221,17 +289,19 @@ final class ActionCodec {
         }
         int flags = in.readUnsignedShort();
         int zoneField = in.readInt();
-        int zone = in.readUnsignedShort();
+        int zoneOrBits = in.readUnsignedShort();
+        boolean inRegister = zoneField == OxmCodec.header(Action.Conntrack.ZONE_REGISTER) && zoneOrBits == LOW_16_BITS;
+        int zone = inRegister ? Action.Conntrack.ZONE_IN_REGISTER : zoneOrBits;
         int next = in.readUnsignedByte();
         in.skipBytes(3);
         int helper = in.readUnsignedShort();
         boolean commit = (flags & NX_CT_F_COMMIT) != 0;
         boolean force = (flags & NX_CT_F_FORCE) != 0;
-        if ((flags & ~(NX_CT_F_COMMIT | NX_CT_F_FORCE)) != 0 || zoneField != 0 || helper != 0) {
+        if ((flags & ~(NX_CT_F_COMMIT | NX_CT_F_FORCE)) != 0 || (zoneField != 0 && !inRegister) || helper != 0) {
             return Optional.empty();
         }
         Optional<Nat> nat = NatCodec.decodeNext(in);
-        List<Action> onCommit = decodeAll(in);
+        List<Action> onCommit = decodeAll(in, true);
         return commit
                         || (!force
                                 && onCommit.isEmpty()

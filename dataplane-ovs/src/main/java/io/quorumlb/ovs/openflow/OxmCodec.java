@@ -16,6 +16,10 @@ final class OxmCodec {
     private static final int OXM_HEADER_LENGTH = 4;
     private static final int HAS_MASK = 1 << 8;
     private static final int OFPXMC_PACKET_REGS = 0x8001;
+    private static final int OFPXMC_EXPERIMENTER = 0xffff;
+    /** The only experimenter whose fields this program uses. Its ID follows the header and counts as payload. */
+    private static final int NSH_EXPERIMENTER = 0x005a_d650;
+
     private static final int REGISTERS_CLASS = Field.REG0.oxmClass();
     private static final int REGISTER_BYTES = 4;
     /** Number of registers. Higher numbers in the same OXM class are other fields. */
@@ -33,7 +37,34 @@ final class OxmCodec {
 
     /** Returns the four-byte header of an unmasked field; it also names the field in copy_field and multipath. */
     static int header(Field field) {
-        return (field.oxmClass() << 16) | (field.number() << 9) | field.bytes();
+        return (field.oxmClass() << 16) | (field.number() << 9) | (field.bytes() + idBytes(field.oxmClass()));
+    }
+
+    private static int idBytes(int oxmClass) {
+        return oxmClass == OFPXMC_EXPERIMENTER ? Integer.BYTES : 0;
+    }
+
+    /** Writes the name of a field: its unmasked header and, if it has one, the experimenter ID. */
+    static void encodeName(Field field, ByteBuf out) {
+        encodeHeader(header(field), out);
+    }
+
+    private static void encodeHeader(int header, ByteBuf out) {
+        out.writeInt(header);
+        if (header >>> 16 == OFPXMC_EXPERIMENTER) {
+            out.writeInt(NSH_EXPERIMENTER);
+        }
+    }
+
+    /** Reads the name of a field; empty if this program does not use the field. */
+    static Optional<Field> decodeName(ByteBuf in) {
+        int header = in.readInt();
+        return skipKnownId(header, in) ? field(header) : Optional.empty();
+    }
+
+    private static boolean skipKnownId(int header, ByteBuf in) {
+        return header >>> 16 != OFPXMC_EXPERIMENTER
+                || (in.isReadable(Integer.BYTES) && in.readInt() == NSH_EXPERIMENTER);
     }
 
     /** Returns the field for an unmasked header, or empty if this program does not use the field. */
@@ -45,10 +76,10 @@ final class OxmCodec {
     static void encode(Match.Term term, ByteBuf out) {
         Field field = term.field();
         if (term.isExact()) {
-            out.writeInt(header(field));
+            encodeName(field, out);
             encodeWords(term.high(), term.value(), field, out);
         } else {
-            out.writeInt(((header(field) & ~0xff) | HAS_MASK) | (2 * field.bytes()));
+            encodeHeader((header(field) | HAS_MASK) + field.bytes(), out);
             encodeWords(term.high(), term.value(), field, out);
             encodeWords(term.maskHigh(), term.mask(), field, out);
         }
@@ -139,10 +170,11 @@ final class OxmCodec {
     static Optional<Match.Term> decode(ByteBuf oxm) {
         int header = oxm.readInt();
         boolean masked = (header & HAS_MASK) != 0;
-        int payload = header & 0xff;
-        int unmasked = masked ? (header & ~HAS_MASK & ~0xff) | (payload / 2) : header;
+        int idBytes = idBytes(header >>> 16);
+        int payload = (header & 0xff) - idBytes;
+        int unmasked = masked ? (header & ~HAS_MASK & ~0xff) | (payload / 2 + idBytes) : header;
         Field field = FIELDS.get(unmasked);
-        if (field == null || payload != (masked ? 2 : 1) * field.bytes()) {
+        if (field == null || !skipKnownId(header, oxm) || payload != (masked ? 2 : 1) * field.bytes()) {
             return Optional.empty();
         }
         int lowBytes = Math.min(field.bytes(), Long.BYTES);

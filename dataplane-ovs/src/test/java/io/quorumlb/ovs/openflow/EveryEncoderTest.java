@@ -115,6 +115,15 @@ class EveryEncoderTest {
         actions.put("Conntrack nat address", commit.with(Nat.destination(IpAddress.parse("10.20.0.21"), 0)));
         actions.put("Conntrack nat port", commit.with(Nat.destination(IpAddress.parse("fd00:20::21"), 8080)));
         actions.put("Conntrack nat ports", commit.with(Nat.source(IpAddress.parse("10.20.0.251"), 1024, 65535)));
+        actions.put("Conntrack zone register", new Action.Conntrack(Action.Conntrack.ZONE_IN_REGISTER, 12));
+        actions.put("Clone", new Action.Clone(List.of(new Action.DecTtl(), new Action.Output(3))));
+        actions.put("Push", new Action.Push(Field.IPV6_SRC));
+        actions.put("Pop", new Action.Pop(Field.TCP_DST));
+        actions.put("Encap", new Action.Encap(Action.Header.ETHERNET));
+        actions.put("Encap nsh", new Action.Encap(Action.Header.NSH));
+        actions.put("Decap", new Action.Decap());
+        actions.put("Move nsh", new Action.Move(Field.NSH_SPI, 0, Field.NSH_C3, 0, 24));
+        actions.put("SetField nsh", new Action.SetField(Field.NSH_C1, 7));
         actions.put("ConntrackClear", new Action.ConntrackClear());
         for (Action.PacketFields fields : Action.PacketFields.values()) {
             actions.put("Multipath " + fields, new Action.Multipath(fields, 1, 1023, Field.REG1));
@@ -203,10 +212,12 @@ class EveryEncoderTest {
                     REG3,
                     REG4,
                     REG5,
+                    REG6,
                     REG7,
                     REG12,
                     REG13,
                     REG14,
+                    REG15,
                     XXREG2,
                     CT_STATE,
                     CT_MARK,
@@ -214,6 +225,7 @@ class EveryEncoderTest {
                     DP_HASH -> Match.of();
             case IP_PROTO, IP_FRAG, IP_TTL, IPV4_SRC, IPV4_DST -> ipv4;
             case IPV6_SRC, IPV6_DST -> ipv6;
+            case NSH_SPI, NSH_SI, NSH_C1, NSH_C2, NSH_C3, NSH_C4 -> Match.of().with(Field.ETH_TYPE, 0x894f);
             case TCP_SRC, TCP_DST, TCP_FLAGS -> ipv4.with(Field.IP_PROTO, 6);
             case UDP_SRC, UDP_DST -> ipv4.with(Field.IP_PROTO, 17);
             case ICMPV4_TYPE, ICMPV4_CODE -> ipv4.with(Field.IP_PROTO, 1);
@@ -253,8 +265,14 @@ class EveryEncoderTest {
                     ND_RESERVED,
                     ND_OPTIONS_TYPE,
                     ARP_OP,
+                    NSH_SPI,
+                    NSH_SI,
                     DP_HASH -> false;
             case ETH_DST,
+                    NSH_C1,
+                    NSH_C2,
+                    NSH_C3,
+                    NSH_C4,
                     ETH_SRC,
                     IP_FRAG,
                     IPV4_SRC,
@@ -278,10 +296,12 @@ class EveryEncoderTest {
                     REG3,
                     REG4,
                     REG5,
+                    REG6,
                     REG7,
                     REG12,
                     REG13,
                     REG14,
+                    REG15,
                     XXREG2,
                     TCP_FLAGS,
                     CT_STATE,

@@ -8,7 +8,9 @@ import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import java.math.BigInteger;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,10 +30,12 @@ final class Classifier {
             Field.REG3,
             Field.REG4,
             Field.REG5,
+            Field.REG6,
             Field.REG7,
             Field.REG12,
             Field.REG13,
             Field.REG14,
+            Field.REG15,
             Field.XXREG2,
             Field.CT_STATE,
             Field.CT_MARK,
@@ -140,6 +144,7 @@ final class Classifier {
         private final Optional<SimulatedConntrack> conntrack;
         private final List<FlowKey> path = new ArrayList<>();
         private final List<Verdict.Departure> departures = new ArrayList<>();
+        private final Deque<BigInteger> stack = new ArrayDeque<>();
         private Verdict.Cause cause = Verdict.Cause.FLOW;
         private int lastTable;
         /** Set when no further action may run. */
@@ -220,6 +225,10 @@ final class Classifier {
                     case Action.Learn _ -> {
                         // The switch adds the flow afterwards, and only for a packet that is not merely traced.
                     }
+                    case Action.Clone(List<Action> inner) -> apply(inner, fields.clone());
+                    case Action.Push(Field field) -> stack.push(readField(fields, field));
+                    case Action.Pop(Field field) -> writeField(fields, field, stack.pop());
+                    case Action.Encap _, Action.Decap _ -> abort(Verdict.Cause.FLOW);
                     case Action.ConntrackClear _ -> SimulatedConntrack.clear(fields);
                     case Action.Conntrack track -> track(track, fields, i == actions.size() - 1);
                     case Action.ToGroup(int id) -> toGroup(id, fields);
@@ -275,9 +284,12 @@ final class Classifier {
         BigInteger written = readField(fields, move.destination())
                 .andNot(mask.shiftLeft(move.destinationOffset()))
                 .or(bits);
-        fields[FieldIndex.of(move.destination())] = written.longValue();
-        fields[FieldIndex.high(move.destination())] =
-                written.shiftRight(Long.SIZE).longValue();
+        writeField(fields, move.destination(), written);
+    }
+
+    private static void writeField(long[] fields, Field field, BigInteger value) {
+        fields[FieldIndex.of(field)] = value.longValue();
+        fields[FieldIndex.high(field)] = value.shiftRight(Long.SIZE).longValue();
     }
 
     private static BigInteger readField(long[] fields, Field field) {

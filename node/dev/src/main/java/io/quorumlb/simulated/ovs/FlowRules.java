@@ -12,6 +12,7 @@ public final class FlowRules {
     private static final long ETH_TYPE_IPV4 = 0x0800;
     private static final long ETH_TYPE_IPV6 = 0x86dd;
     private static final long ETH_TYPE_ARP = 0x0806;
+    private static final long ETH_TYPE_NSH = 0x894f;
     private static final int IPPROTO_ICMPV6 = 58;
     private static final int SOLICITATION = 135;
     private static final int ADVERTISEMENT = 136;
@@ -52,6 +53,8 @@ public final class FlowRules {
             case Action.SetField set -> hasPrerequisites(match, set.field());
             case Action.Move move ->
                 hasPrerequisites(match, move.source()) && hasPrerequisites(match, move.destination());
+            case Action.Push(Field field) -> hasPrerequisites(match, field);
+            case Action.Pop(Field field) -> hasPrerequisites(match, field);
             case Action.DecTtl _ -> hasPrerequisites(match, Field.IP_TTL);
             case Action.Output _,
                     Action.InPort _,
@@ -61,6 +64,9 @@ public final class FlowRules {
                     Action.Resubmit _,
                     Action.Multipath _,
                     Action.Learn _,
+                    Action.Clone _,
+                    Action.Encap _,
+                    Action.Decap _,
                     Action.Conntrack _,
                     Action.ConntrackClear _ -> true;
             case Action.Unrecognised unknown ->
@@ -81,15 +87,18 @@ public final class FlowRules {
                     REG3,
                     REG4,
                     REG5,
+                    REG6,
                     REG7,
                     REG12,
                     REG13,
                     REG14,
+                    REG15,
                     XXREG2,
                     CT_STATE,
                     CT_MARK,
                     CT_LABEL -> true;
             case DP_HASH -> false;
+            case NSH_SPI, NSH_SI, NSH_C1, NSH_C2, NSH_C3, NSH_C4 -> matchesExactly(match, Field.ETH_TYPE, ETH_TYPE_NSH);
             case IP_PROTO, IP_FRAG, IP_TTL ->
                 matchesExactly(match, Field.ETH_TYPE, ETH_TYPE_IPV4)
                         || matchesExactly(match, Field.ETH_TYPE, ETH_TYPE_IPV6);
