@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The tc filters of a shared interface, as a pure function of its identity. Addresses are kept in hash tables, so the
@@ -27,6 +28,7 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd) {
     private static final int ETH_P_IP = 0x0800;
     private static final int ETH_P_ARP = 0x0806;
     private static final int ETH_P_IPV6 = 0x86dd;
+    private static final int ETH_P_NSH = 0x894f;
 
     // The two hooks of a qdisc share their u32 tables, so no preference is used twice.
     private static final Chain IPV4_IN = new Chain(Hook.INGRESS, 7400, ETH_P_IP);
@@ -35,10 +37,11 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd) {
     private static final Chain ALL_OUT = new Chain(Hook.EGRESS, 7403, ETH_P_ALL);
     private static final Chain IPV6_OUT = new Chain(Hook.EGRESS, 7404, ETH_P_IPV6);
     private static final Chain ARP_OUT = new Chain(Hook.EGRESS, 7405, ETH_P_ARP);
+    private static final Chain NSH_IN = new Chain(Hook.INGRESS, 7406, ETH_P_NSH);
     private static final Chain FROM_SWITCH = new Chain(Hook.INGRESS, 7400, ETH_P_ALL);
 
     /** The chains on the shared interface. */
-    static final List<Chain> CHAINS = List.of(IPV4_IN, IPV6_IN, ARP_IN, ALL_OUT, IPV6_OUT, ARP_OUT);
+    static final List<Chain> CHAINS = List.of(IPV4_IN, IPV6_IN, ARP_IN, ALL_OUT, IPV6_OUT, ARP_OUT, NSH_IN);
 
     private static final int ETH_DESTINATION = -14;
     private static final int ETH_SOURCE = -8;
@@ -46,6 +49,13 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd) {
     /** Next header 58 (ICMPv6) and type 135. */
     private static final List<Match> SOLICITATION =
             List.of(new Match(4, 58 << 8, 0xff00), new Match(40, 135 << 24, 0xff00_0000));
+
+    /**
+     * The NSH header of a connection's copy: MD type 1, next protocol Ethernet and a service index below 16. The index
+     * of a service chain counts down from 255, so a host that uses NSH keeps its own frames. The cluster's tag is not
+     * matched, because any local user can list the filters.
+     */
+    private static final List<Match> CONNECTION_COPY = List.of(new Match(0, 0x0103, 0x0fff), new Match(4, 0, 0xf0));
 
     /** A hash table of addresses. */
     @SuppressWarnings("ImmutableEnumChecker") // Chain is an immutable record.
@@ -94,6 +104,11 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd) {
                 jump(2, List.of(), Table.SENT_ARP),
                 pass(IPV6_OUT, SOLICITATION, hostEnd.name()),
                 jump(2, SOLICITATION, Table.SENT_SOLICITATION),
+                act(
+                        NSH_IN,
+                        1,
+                        Stream.concat(toUs.stream(), CONNECTION_COPY.stream()).toList(),
+                        new Mirred(hostEnd.index(), Hook.EGRESS, false)),
                 // The host as a client or member of a VIP that its own switch serves.
                 act(ALL_OUT, 1, toUs, new Mirred(hostEnd.index(), Hook.EGRESS, false)));
     }

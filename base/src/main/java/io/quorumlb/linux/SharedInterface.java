@@ -18,9 +18,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * An interface that the host shares with the switch: tc filters redirect the frames for chosen addresses into a veth
- * pair, and pass the switch's frames back. The interface keeps its addresses, routes and offloads. Only filters that
- * this class added are ever deleted, and never the qdisc. Thread-safe; every change is idempotent.
+ * An interface that the host shares with the switch: tc filters redirect the frames for chosen addresses, and the
+ * other nodes' copies of connections, into a veth pair, and pass the switch's frames back. The interface keeps its
+ * addresses, routes and offloads. Only filters that this class added are ever deleted, and never the qdisc.
+ * Thread-safe; every change is idempotent.
  *
  * @param name the host's interface
  * @param hostEnd the veth end to which the filters redirect

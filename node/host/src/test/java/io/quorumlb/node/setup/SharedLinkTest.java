@@ -173,6 +173,47 @@ class SharedLinkTest {
                         .strip());
     }
 
+    @Test
+    void switchReceivesCopiesOfConnectionsAndTheHostKeepsOtherNshFrames() throws IOException {
+        lab.connect(Kind.PLAIN);
+        setUpAndServe();
+        lab.ofctl("add-flow", "priority=60000,dl_type=0x894f,actions=drop");
+        shell(lab.host, """
+                nft -f - << END
+                table netdev nsh {
+                  chain in { type filter hook ingress device lan0 priority 0; ether type 0x894f counter; }
+                }
+                END""");
+
+        // A service chain's index, an IPv4 payload, MD type 2 and another host's copy; then the three kinds of copy.
+        sendNsh(MAC, "0103000007ff", "010100000701", "020300000701");
+        sendNsh("02:00:00:00:00:77", "010300000701");
+        sendNsh(MAC, "010300000701", "0103ffffff02", "010300000703");
+
+        await(
+                "the switch receives the copies",
+                () -> lab.ofctl("dump-flows", "dl_type=0x894f").contains("n_packets=3,"));
+        String counter = shell(lab.host, "nft list table netdev nsh");
+        assertTrue(counter.contains("packets 4 "), counter);
+
+        shell(lab.host, "tc filter del dev lan0 ingress pref 7406");
+        lab.expect("the tc filters between lan0 and qlbh-lan are missing or altered", "read lan0");
+        lab.expect("ok", REDIRECT);
+        lab.expect(BOTH, "read lan0");
+    }
+
+    /** Sends one frame for each header, which is given from the MD type to the service index. */
+    private void sendNsh(String destination, String... headers) {
+        shell(lab.neighbour, """
+                python3 - %s << END
+                import socket, sys
+                link = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
+                link.bind(("lan0", 0))
+                for header in sys.argv[1:]:
+                    link.send(bytes.fromhex("%s" + "020000000012894f0fc6" + header) + bytes(64))
+                END""".formatted(String.join(" ", headers), destination.replace(":", "")));
+    }
+
     private static String matches(String filters) {
         return filters.lines().filter(line -> line.contains("match")).distinct().collect(Collectors.joining("\n"));
     }
