@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.model;
 
+import io.quorumlb.maglev.HashFields;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import java.util.Collection;
@@ -285,6 +286,13 @@ public final class Model {
                                 fallingBack.stream().filter(listener -> listener.poolId() != poolId))
                         .sorted(Comparator.comparingInt(Listener::id))
                         .toList();
+    }
+
+    /** Returns the hash that a listener uses: its own, unless its pool or fallback pool has client affinity. */
+    public HashFields hashOf(Listener listener) {
+        boolean affinity = Stream.concat(pools.find(listener.poolId()).stream(), fallbackOf(listener).stream())
+                .anyMatch(pool -> pool.affinityTimeout().isPresent());
+        return affinity ? HashFields.SOURCE_ADDRESS : listener.hash();
     }
 
     /** Returns a listener's fallback pool. */

@@ -13,12 +13,14 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +50,24 @@ class WhenEmptyTest {
         done(member("six", "be1", "[fd00:20::2]:8080"));
         done(listener("www", "web", "192.0.2.1", new EmptyPolicy.Drop()));
         done(listener("api", "busy", "192.0.2.2", new EmptyPolicy.Drop()));
+    }
+
+    @Test
+    void clientAffinityOfThePoolOrItsFallbackImpliesTheSourceAddressHash() {
+        done(new Command.CreatePool(TestObjects.pool(0, "sticky", HashAlgoVersion.V2, 256, MONITOR)
+                .withAffinityTimeout(Optional.of(Duration.ofMinutes(5)))));
+        done(listener("direct", "sticky", "192.0.2.3", new EmptyPolicy.Drop()));
+        done(listener("spare", "sorry", "192.0.2.4", new EmptyPolicy.FallbackPool("sticky")));
+
+        assertEquals(
+                List.of(
+                        HashFields.FIVE_TUPLE,
+                        HashFields.FIVE_TUPLE,
+                        HashFields.SOURCE_ADDRESS,
+                        HashFields.SOURCE_ADDRESS),
+                state.model().listeners().values().stream()
+                        .map(state.model()::hashOf)
+                        .toList());
     }
 
     private static Command member(String pool, String name, String key) {

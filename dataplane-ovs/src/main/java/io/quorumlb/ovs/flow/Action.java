@@ -395,35 +395,70 @@ public sealed interface Action {
     }
 
     /**
-     * The {@code learn} action, restricted to one constant flow: it adds a permanent flow that drops. The switch deletes
-     * the learned flows with this table and cookie when the last flow with such an action goes ({@code
-     * delete_learned}).
+     * The {@code learn} action: adds a flow, or restarts the timeout of an equal one. The switch deletes the learned
+     * flows with this table and cookie when the last flow with such an action goes ({@code delete_learned}).
      *
-     * @param key table, priority and match of the learned flow; each field is matched exactly
+     * @param key table and priority of the learned flow, and the constant part of its match, without masks
      * @param cookie cookie of the learned flow
+     * @param matched the fields in which the learned flow also matches the packet's values
+     * @param loads the actions of the learned flow: each sets its destination to the packet's value of its source, as
+     *     whole fields. Without any, the learned flow drops
+     * @param hardSeconds the time after the last execution at which the learned flow expires, 1..65535; 0 for never
+     * @param limit bounds the number of learned flows
      */
-    record Learn(FlowKey key, long cookie) implements Action {
-        /** Rejects masked and unknown fields. */
+    record Learn(
+            FlowKey key, long cookie, List<Field> matched, List<Move> loads, int hardSeconds, Optional<Limit> limit)
+            implements Action {
+        /**
+         * A bound on the flows with the learned table and cookie. At the bound the action neither adds nor changes a
+         * flow. The switch counts the flows one by one for each addition.
+         *
+         * @param result the register with the bit that the action sets on success and clears at the bound
+         */
+        public record Limit(int flows, Field result, int bit) {}
+
+        /** Rejects masked, partial and unknown fields. */
         public Learn {
+            matched = List.copyOf(matched);
+            loads = List.copyOf(loads);
             if (!key.match().unrecognised().isEmpty()
                     || !key.match().terms().stream().allMatch(Match.Term::isExact)) {
                 throw new IllegalArgumentException("learn: every field must be matched exactly, got " + key.match());
             }
+            if (!loads.stream()
+                    .allMatch(load -> load.bits() == load.source().bits()
+                            && load.bits() == load.destination().bits())) {
+                throw new IllegalArgumentException("learn: only whole fields can be loaded, got " + loads);
+            }
+            if (hardSeconds < 0 || hardSeconds > 0xffff) {
+                throw new IllegalArgumentException("learn: the timeout must be 0..65535 s, got " + hardSeconds);
+            }
         }
 
-        /** Returns the flow that the action adds. */
+        /** Learns one permanent flow that drops. */
+        public Learn(FlowKey key, long cookie) {
+            this(key, cookie, List.of(), List.of(), 0, Optional.empty());
+        }
+
+        /** Returns the learned flow without the parts that depend on the packet. */
         public Flow learned() {
-            return new Flow(key, cookie, List.of());
+            return new Flow(key, cookie, List.of(), new Flow.Lifetime(0, hardSeconds));
         }
 
         @Override
         public String toString() {
-            return "learn(table=%d,priority=%d,delete_learned,cookie=0x%x%s)"
-                    .formatted(
-                            key.table(),
-                            key.priority(),
-                            cookie,
-                            key.match().terms().stream().map(term -> "," + term).collect(Collectors.joining()));
+            var text = new StringBuilder("learn(table=" + key.table());
+            if (hardSeconds > 0) {
+                text.append(",hard_timeout=").append(hardSeconds);
+            }
+            text.append(",priority=%d,delete_learned,cookie=0x%x".formatted(key.priority(), cookie));
+            limit.ifPresent(bound -> text.append(",limit=%d,result_dst=%s[%d]"
+                    .formatted(bound.flows(), bound.result().ovsName(), bound.bit())));
+            key.match().terms().forEach(term -> text.append(',').append(term));
+            matched.forEach(field -> text.append(",%s[]".formatted(field.ovsName())));
+            loads.forEach(load -> text.append(",load:%s[]->%s[]"
+                    .formatted(load.source().ovsName(), load.destination().ovsName())));
+            return text.append(')').toString();
         }
     }
 

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param match the packets that the flow applies to
  */
 public record FlowKey(int table, int priority, Match match) implements Comparable<FlowKey> {
-    static final int TABLE_MAX = 254;
+    /** The table in which the switch learns one flow per client. It is neither read back nor monitored. */
+    public static final int CLIENT_TABLE = 106;
+
+    public static final int TABLE_MAX = 254;
+
     private static final int PRIORITY_MAX = 0xffff;
 
     /** Checks the ranges. */

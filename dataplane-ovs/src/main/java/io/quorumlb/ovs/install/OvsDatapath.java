@@ -15,7 +15,7 @@ import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Corpus;
 import io.quorumlb.ovs.hash.Fingerprint;
-import io.quorumlb.ovs.openflow.CookieMatch;
+import io.quorumlb.ovs.openflow.FlowFilter;
 import io.quorumlb.ovs.openflow.OpenFlowClient;
 import io.quorumlb.ovs.openflow.OpenFlowConnection;
 import io.quorumlb.ovs.openflow.OpenFlowException;
@@ -120,7 +120,7 @@ public final class OvsDatapath implements Datapath {
             OpenFlowConnection open = connect();
             // Reset before the request, so that a change after the reply causes a new notification.
             changeNotified.set(false);
-            SwitchSnapshot fullDump = snapshot(open.read(List.of(CookieMatch.ANY)), open.readMeters(), lastOwn);
+            SwitchSnapshot fullDump = snapshot(open.read(List.of(FlowFilter.ANY)), open.readMeters(), lastOwn);
             fullDumpConnection = open;
             lastOwn = fullDump.own();
             zoneManager.onFlowDump(lastOwn);

@@ -1,6 +1,6 @@
 package io.quorumlb.ovs.install;
 
-import io.quorumlb.ovs.openflow.CookieMatch;
+import io.quorumlb.ovs.openflow.FlowFilter;
 import io.quorumlb.ovs.pipeline.Cookie;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,15 +14,15 @@ final class PoolCookieFilters {
      * Returns filters for these pools' flows. Each filter makes the switch scan all flows, so a complete block of pool
      * IDs becomes one filter.
      */
-    static List<CookieMatch> of(SortedSet<Integer> pools) {
-        var filters = new ArrayList<CookieMatch>();
+    static List<FlowFilter> of(SortedSet<Integer> pools) {
+        var filters = new ArrayList<FlowFilter>();
         for (int pool : pools) {
             int first = pool - pool % Cookie.POOL_BLOCK;
             boolean wholeBlock = pools.subSet(first, first + Cookie.POOL_BLOCK).size() == Cookie.POOL_BLOCK;
             if (!wholeBlock) {
-                filters.add(new CookieMatch(Cookie.ofPool(pool), Cookie.POOL_MASK));
+                filters.add(new FlowFilter(Cookie.ofPool(pool), Cookie.POOL_MASK));
             } else if (pool == first) {
-                filters.add(new CookieMatch(Cookie.ofPool(first), Cookie.BLOCK_MASK));
+                filters.add(new FlowFilter(Cookie.ofPool(first), Cookie.BLOCK_MASK));
             }
         }
         return filters;

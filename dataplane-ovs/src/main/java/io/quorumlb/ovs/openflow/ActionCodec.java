@@ -254,7 +254,8 @@ final class ActionCodec {
             return Optional.empty();
         }
         return switch (in.readUnsignedShort()) {
-            case LearnCodec.NXAST_LEARN -> LearnCodec.decode(in);
+            case LearnCodec.NXAST_LEARN -> LearnCodec.decode(LearnCodec.NXAST_LEARN, in);
+            case LearnCodec.NXAST_LEARN2 -> LearnCodec.decode(LearnCodec.NXAST_LEARN2, in);
             case NXAST_MULTIPATH -> decodeMultipath(in);
             case NXAST_RESUBMIT_TABLE -> decodeResubmit(in);
             case NXAST_CT -> decodeConntrack(in);

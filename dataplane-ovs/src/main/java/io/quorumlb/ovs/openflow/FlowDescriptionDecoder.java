@@ -43,8 +43,8 @@ final class FlowDescriptionDecoder {
         int matchAt = in.readerIndex() + FIXED_LENGTH;
         int statsAt = matchAt + paddedLength(in, matchAt);
         int restAt = statsAt + paddedLength(in, statsAt);
-        if (restAt > in.writerIndex()) {
-            // The entry is truncated. The full decoder reports where.
+        // The full decoder reports where an entry is truncated. Client entries come and go, and would fill the cache.
+        if (restAt > in.writerIndex() || in.getUnsignedByte(in.readerIndex() + SIZE_LENGTH) == FlowKey.CLIENT_TABLE) {
             return decode(in);
         }
         int descriptionAt = in.readerIndex() + SIZE_LENGTH;

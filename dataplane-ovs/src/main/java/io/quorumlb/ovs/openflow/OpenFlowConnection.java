@@ -47,7 +47,7 @@ public final class OpenFlowConnection implements AutoCloseable {
      * @param filters cookie filters; a flow is listed once for each filter that it matches
      * @throws OpenFlowException if the dump is incomplete
      */
-    public SwitchDump read(List<CookieMatch> filters) throws OpenFlowException {
+    public SwitchDump read(List<FlowFilter> filters) throws OpenFlowException {
         var deadline = Deadline.in(timeout);
         int xid = handler.reserveXids(ReadExchange.xids(filters.size()));
         var read = new ReadExchange(xid, filters.size());

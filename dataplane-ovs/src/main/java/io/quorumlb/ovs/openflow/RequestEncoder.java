@@ -16,8 +16,6 @@ final class RequestEncoder {
     private static final int OFPBF_ATOMIC = 1;
     private static final int OFPBF_ORDERED = 2;
     private static final int BUNDLE_FLAGS = OFPBF_ATOMIC | OFPBF_ORDERED;
-    /** There is one monitor per connection, so any ID works. */
-    private static final int MONITOR_ID = 1;
 
     private static final int NXT_CT_FLUSH_ZONE = 29;
     private static final int NXT_CT_FLUSH = 32;
@@ -75,25 +73,27 @@ final class RequestEncoder {
         Wire.finish(out, start);
     }
 
-    /** Requests the flows of all tables, with their counters. */
-    static void flowsRequest(int xid, CookieMatch filter, ByteBuf out) {
+    /** Requests the selected flows, with their counters. */
+    static void flowsRequest(int xid, FlowFilter filter, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_MULTIPART_REQUEST, xid);
         out.writeShort(Wire.OFPMP_FLOW_DESC).writeShort(0).writeZero(4);
-        out.writeByte(Wire.OFPTT_ALL).writeZero(3);
+        out.writeByte(filter.table()).writeZero(3);
         out.writeInt(Wire.OFPP_ANY).writeInt(Wire.OFPG_ANY).writeZero(4);
         out.writeLong(filter.value()).writeLong(filter.mask());
         out.writeShort(Wire.OFPMT_OXM).writeShort(4).writeZero(4);
         Wire.finish(out, start);
     }
 
-    /** Subscribes to flow changes, without an initial dump. */
-    static void flowMonitorRequest(int xid, ByteBuf out) {
+    /** Subscribes to flow changes in the filters' tables, without an initial dump. A monitor's ID is its table. */
+    static void flowMonitorRequest(int xid, List<FlowFilter> filters, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_MULTIPART_REQUEST, xid);
         out.writeShort(Wire.OFPMP_FLOW_MONITOR).writeShort(0).writeZero(4);
-        out.writeInt(MONITOR_ID).writeInt(Wire.OFPP_ANY).writeInt(Wire.OFPG_ANY);
-        out.writeShort(OFPFMF_ADD | OFPFMF_REMOVED | OFPFMF_MODIFY);
-        out.writeByte(Wire.OFPTT_ALL).writeByte(OFPFMC_ADD);
-        out.writeShort(Wire.OFPMT_OXM).writeShort(4).writeZero(4);
+        for (FlowFilter filter : filters) {
+            out.writeInt(filter.table()).writeInt(Wire.OFPP_ANY).writeInt(Wire.OFPG_ANY);
+            out.writeShort(OFPFMF_ADD | OFPFMF_REMOVED | OFPFMF_MODIFY);
+            out.writeByte(filter.table()).writeByte(OFPFMC_ADD);
+            out.writeShort(Wire.OFPMT_OXM).writeShort(4).writeZero(4);
+        }
         Wire.finish(out, start);
     }
 

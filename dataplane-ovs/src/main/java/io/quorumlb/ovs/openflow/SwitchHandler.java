@@ -214,7 +214,7 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
 
     private void requestMonitor(int xid, ByteBuf out) {
         monitorXid = xid;
-        RequestEncoder.flowMonitorRequest(xid, out);
+        RequestEncoder.flowMonitorRequest(xid, FlowFilter.WITHOUT_CLIENTS, out);
     }
 
     private void onFlowChanges(List<FlowChange> changes) {

@@ -89,6 +89,15 @@ class EveryEncoderTest {
                 "Learn",
                 new Action.Learn(new FlowKey(0, 995, exact(Field.ARP_TPA).with(Field.ARP_OP, 1)), OURS));
         actions.put("Learn wide", new Action.Learn(new FlowKey(0, 995, exact(Field.ND_TARGET)), OURS));
+        actions.put(
+                "Learn from packet",
+                new Action.Learn(
+                        new FlowKey(106, 300, exact(Field.ETH_TYPE).with(Field.REG5, 7)),
+                        OURS,
+                        List.of(Field.IPV4_SRC),
+                        List.of(new Action.Move(Field.REG2, Field.REG4)),
+                        300,
+                        Optional.of(new Action.Learn.Limit(1024, Field.REG14, 21))));
         actions.put("DecTtl", new Action.DecTtl());
         actions.put("Conntrack", new Action.Conntrack(7, 12));
         actions.put(
@@ -150,8 +159,10 @@ class EveryEncoderTest {
         requests.put("RequestEncoder.portsRequest", out -> RequestEncoder.portsRequest(5, out));
         requests.put(
                 "RequestEncoder.flowsRequest",
-                out -> RequestEncoder.flowsRequest(6, new CookieMatch(OURS, 0xffff_0000_0000_0000L), out));
-        requests.put("RequestEncoder.flowMonitorRequest", out -> RequestEncoder.flowMonitorRequest(7, out));
+                out -> RequestEncoder.flowsRequest(6, new FlowFilter(OURS, 0xffff_0000_0000_0000L), out));
+        requests.put(
+                "RequestEncoder.flowMonitorRequest",
+                out -> RequestEncoder.flowMonitorRequest(7, FlowFilter.WITHOUT_CLIENTS.subList(0, 2), out));
         requests.put("RequestEncoder.groupsRequest", out -> RequestEncoder.groupsRequest(8, out));
         requests.put("RequestEncoder.subscribePacketIns", out -> RequestEncoder.subscribePacketIns(9, out));
         requests.put("MeterCodec.add", out -> MeterCodec.add(new Meter(7, 1000, 200), 9, out));

@@ -278,7 +278,7 @@ public final class SwitchIntents {
                 listener.poolId(),
                 listener.vip(),
                 listener.traffic(),
-                listener.hash(),
+                model.hashOf(listener),
                 listener.whenEmpty(),
                 model.fallbackOf(listener).map(Pool::id),
                 listener.affinity() == Affinity.REMEMBERED,
