@@ -2,6 +2,7 @@ package io.quorumlb.ovs.connection;
 
 import io.quorumlb.maglev.SlotTable;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -16,13 +17,15 @@ import java.util.TreeSet;
  * @param learning the tracked slots in which a UDP flow without an entry also counts as older than the change
  * @param lostTcp the members whose TCP connections go to the slot's owner
  * @param lostUdp the members whose UDP flows go to the slot's owner
+ * @param listenerOrder the IDs of the listeners that reach the pool, the earliest first; any other comes after them
  */
 public record PoolTracking(
         int epoch,
         Optional<SlotTable> previousOwners,
         SortedSet<Integer> learning,
         SortedSet<Integer> lostTcp,
-        SortedSet<Integer> lostUdp) {
+        SortedSet<Integer> lostUdp,
+        List<Integer> listenerOrder) {
     /** A pool without a handover and without failed members. */
     public static final PoolTracking IDLE =
             new PoolTracking(0, Optional.empty(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
@@ -31,6 +34,22 @@ public record PoolTracking(
         learning = Collections.unmodifiableSortedSet(new TreeSet<>(learning));
         lostTcp = Collections.unmodifiableSortedSet(new TreeSet<>(lostTcp));
         lostUdp = Collections.unmodifiableSortedSet(new TreeSet<>(lostUdp));
+        listenerOrder = List.copyOf(listenerOrder);
+    }
+
+    /** Creates the state of a pool whose listeners reached it in the order of their IDs. */
+    public PoolTracking(
+            int epoch,
+            Optional<SlotTable> previousOwners,
+            SortedSet<Integer> learning,
+            SortedSet<Integer> lostTcp,
+            SortedSet<Integer> lostUdp) {
+        this(epoch, previousOwners, learning, lostTcp, lostUdp, List.of());
+    }
+
+    /** Returns this state with another order of the listeners. */
+    public PoolTracking withListenerOrder(List<Integer> other) {
+        return new PoolTracking(epoch, previousOwners, learning, lostTcp, lostUdp, other);
     }
 
     /** Returns the previous owner of a slot, or {@link SlotTable#NO_OWNER} if the slot is not tracked. */

@@ -38,7 +38,7 @@ final class NatFlows implements ForwardingFlows {
     public void addPool(ServedPool pool, List<ServedListener> listeners) {
         SortedMap<Integer, SharedPorts> byPort = new TreeMap<>();
         for (ServedMember member : pool.members()) {
-            SharedPorts shared = byPort.computeIfAbsent(member.port(), port -> new SharedPorts(port, listeners));
+            SharedPorts shared = byPort.computeIfAbsent(member.port(), port -> new SharedPorts(pool, port, listeners));
             SegmentPort segment = intent.segments().get(member.segment());
             if (segment != null) {
                 listeners.forEach(listener ->

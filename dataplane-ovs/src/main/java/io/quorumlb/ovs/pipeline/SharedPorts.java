@@ -1,50 +1,87 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Groups the listeners that lead to the same ports of a member. The member's replies do not reveal which of them the
  * client used.
  */
-final class SharedPorts {
+public final class SharedPorts {
     private final int ownPort;
     private final Map<Ports, List<ServedListener>> listeners = new HashMap<>();
 
     private record Ports(Protocol transport, PortRange range) {}
 
     /**
-     * Sorts listeners.
+     * Groups the listeners for those members of a pool that have one port.
      *
-     * @param ownPort the member's own port
-     * @param reaching all listeners whose packets the member may get
+     * @param ownPort the members' own port
+     * @param reaching all listeners that reach the pool
      */
-    SharedPorts(int ownPort, List<ServedListener> reaching) {
+    SharedPorts(ServedPool pool, int ownPort, List<ServedListener> reaching) {
         this.ownPort = ownPort;
+        List<Integer> order = pool.tracking().map(PoolTracking::listenerOrder).orElse(List.of());
         reaching.stream()
-                .sorted(Comparator.comparingInt(ServedListener::id))
-                .forEach(listener -> ports(listener)
+                .sorted(Comparator.<ServedListener>comparingInt(
+                                listener -> order.contains(listener.id()) ? order.indexOf(listener.id()) : order.size())
+                        .thenComparingInt(ServedListener::id))
+                .forEach(listener -> ports(listener, ownPort)
                         .ifPresent(ports -> listeners
                                 .computeIfAbsent(ports, _ -> new ArrayList<>())
                                 .add(listener)));
     }
 
-    private Optional<Ports> ports(ServedListener listener) {
+    /**
+     * Returns true if the connection table tracks all connections of a listener, and their entries are valid in every
+     * epoch. That is so while it shares a member port in a pool that has connections of it. An unused fallback pool does
+     * not count.
+     */
+    public static boolean alwaysTracked(SwitchIntent intent, ServedListener listener) {
+        return intent.replication().isPresent()
+                && Stream.concat(
+                                Stream.of(SlotSets.poolOf(SlotSets.activeSet(intent, listener))),
+                                listener.handover().stream().flatMap(handover -> handover.pools().stream()))
+                        .flatMap(id -> intent.pool(id).stream())
+                        .filter(pool -> pool.forwarding() == Forwarding.NAT
+                                && pool.tracking().isPresent())
+                        .anyMatch(pool -> sharesPort(intent, listener, pool));
+    }
+
+    private static boolean sharesPort(SwitchIntent intent, ServedListener listener, ServedPool pool) {
+        List<ServedListener> others = intent.listeners().stream()
+                .filter(other -> other.id() != listener.id() && other.reaches(pool.id()))
+                .toList();
+        return !others.isEmpty()
+                && pool.members().stream()
+                        .mapToInt(ServedMember::port)
+                        .distinct()
+                        .anyMatch(port -> ports(listener, port).isPresent()
+                                && others.stream()
+                                        .anyMatch(other -> ports(other, port).equals(ports(listener, port))));
+    }
+
+    private static Optional<Ports> ports(ServedListener listener, int ownPort) {
         return listener.traffic()
                 .transport()
                 .map(transport -> new Ports(transport, listener.traffic().repliesFrom(ownPort)));
     }
 
     /**
-     * Returns how many older listeners lead to the same ports as this one: it is the first if that is 0. A reply
-     * belongs to the first, unless the switch remembers another one.
+     * Returns the listener's position among those that lead to the same ports. A reply without an entry belongs to the
+     * first, at position 0: the one that reached the pool first or, with the level 1 flows, has the lowest ID.
      */
     int rank(ServedListener listener) {
         return Math.max(0, sharing(listener).indexOf(listener));
@@ -56,7 +93,7 @@ final class SharedPorts {
     }
 
     private List<ServedListener> sharing(ServedListener listener) {
-        return ports(listener)
+        return ports(listener, ownPort)
                 .map(ports -> listeners.getOrDefault(ports, List.of()))
                 .orElse(List.of());
     }
