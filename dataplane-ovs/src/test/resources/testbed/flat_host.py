@@ -6,6 +6,7 @@ serve PORT                                  serves TCP and UDP on all addresses 
 open ADDRESS PORT SECONDS [SOURCE_PORT]     opens a TCP connection; prints its ID and the server's greeting
 echo ID BYTES SECONDS                       sends bytes on a connection and reads them back
 close ID                                    resets a connection
+finish ID                                   sends a FIN and waits for the server's
 udp ADDRESS PORT BYTES SECONDS [SOURCE_PORT]  sends a datagram; prints 0 and the server's greeting
 ping ADDRESS SECONDS                        sends an echo request
 resolve ADDRESS COUNT SECONDS               sends one ARP request or solicitation; prints the MAC addresses that respond
@@ -130,6 +131,13 @@ def close(number):
     connections[int(number) - 1].close()
 
 
+def finish(number):
+    sock = connections[int(number) - 1]
+    sock.shutdown(socket.SHUT_WR)
+    while sock.recv(65536):
+        pass
+
+
 def udp(address, port, size, seconds, source_port=0):
     with connected(socket.SOCK_DGRAM, address, port, seconds, source_port) as sock:
         sock.send(bytes(int(size)))
@@ -196,7 +204,7 @@ def send(frame):
 
 
 COMMANDS = {"serve": serve, "open": open_connection, "echo": echo, "close": close, "udp": udp, "ping": ping,
-            "resolve": resolve, "send": send}
+            "finish": finish, "resolve": resolve, "send": send}
 for line in sys.stdin:
     command, *words = line.split()
     try:

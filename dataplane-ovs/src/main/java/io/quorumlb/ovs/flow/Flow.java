@@ -56,8 +56,13 @@ public record Flow(FlowKey key, long cookie, List<Instruction> instructions, Lif
     /** Returns true if the flow applies the meter. */
     public boolean uses(Meter meter) {
         return instructions.stream()
-                .anyMatch(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
-                        && actions.contains(new Action.ToMeter(meter.id())));
+                .anyMatch(instruction ->
+                        instruction instanceof Instruction.ApplyActions(var actions) && uses(actions, meter));
+    }
+
+    private static boolean uses(List<Action> actions, Meter meter) {
+        return actions.contains(new Action.ToMeter(meter.id()))
+                || actions.stream().anyMatch(action -> action instanceof Action.Clone(var inner) && uses(inner, meter));
     }
 
     private static int rank(Instruction instruction) {

@@ -1,11 +1,13 @@
 package io.quorumlb.ovs.flow;
 
 /** Names of the port numbers that OpenFlow reserves. */
-final class Ports {
+public final class Ports {
     /** The packet's input port. */
     static final int OFPP_IN_PORT = 0xffff_fff8;
 
-    private static final int OFPP_CONTROLLER = 0xffff_fffd;
+    /** The input port of a packet that the controller sends through the tables. */
+    public static final int OFPP_CONTROLLER = 0xffff_fffd;
+
     private static final int OFPP_LOCAL = 0xffff_fffe;
 
     private Ports() {}

@@ -31,6 +31,24 @@ final class OxmCodec {
         for (Field field : Field.values()) {
             FIELDS.put(header(field), field);
         }
+        // Open vSwitch dumps push and pop with the older Nicira names of these fields.
+        FIELDS.putAll(Map.of(
+                0x0000_0e04,
+                Field.IPV4_SRC,
+                0x0000_1004,
+                Field.IPV4_DST,
+                0x0000_1202,
+                Field.TCP_SRC,
+                0x0000_1402,
+                Field.TCP_DST,
+                0x0000_1602,
+                Field.UDP_SRC,
+                0x0000_1802,
+                Field.UDP_DST,
+                0x0001_2610,
+                Field.IPV6_SRC,
+                0x0001_2810,
+                Field.IPV6_DST));
     }
 
     private OxmCodec() {}

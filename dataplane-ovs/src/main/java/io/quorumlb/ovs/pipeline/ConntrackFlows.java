@@ -60,7 +60,9 @@ final class ConntrackFlows {
 
     /** Returns true for a flow that counts packets of connections which are older than the handover. */
     static boolean isOlder(FlowKey key) {
-        return (key.table() == PipelineTable.HANDOVER.id() || key.table() == PipelineTable.DRAIN.id())
+        return (key.table() == PipelineTable.HANDOVER.id()
+                        || key.table() == PipelineTable.DIVERSION.id()
+                        || key.table() == PipelineTable.DRAIN.id())
                 && (key.priority() == OLDER || key.priority() == LEAVING);
     }
 

@@ -109,7 +109,15 @@ public final class Cookie {
         /** Limits a listener's new connections. The meter counts the drops. */
         CONNECTION_RATE(0x33),
         /** A counted drop with a reset or ICMP error: a nat pool cannot serve a client in a segment. */
-        NAT_NEIGHBOUR(0x34);
+        NAT_NEIGHBOUR(0x34),
+        /** Looks up or changes the connection table. */
+        CONNECTION(0x38),
+        /** Sends a copy of a connection, or accepts one from a peer. */
+        COPY(0x39),
+        /** A counted drop: the packet has no entry while the connection table is being filled. */
+        FILLING(0x3a),
+        /** A slot that exists only in a handover: it has no owner, or lies beyond the pool's slot count. */
+        HANDOVER_SLOT(0x3b);
 
         private final int code;
 

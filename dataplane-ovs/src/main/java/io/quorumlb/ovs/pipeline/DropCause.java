@@ -34,7 +34,7 @@ public enum DropCause {
     NO_SOURCE_PORT,
     /** The conntrack zone of source NAT is full. */
     CONNTRACK_FULL,
-    /** The packet belongs to no source NAT connection and cannot open one. */
+    /** The packet belongs to no source NAT connection and cannot open one, or has no entry while the connection table is being filled. */
     NO_CONNECTION,
     /** The listener's limit on new connections per second is exceeded. */
     RATE_LIMIT,
@@ -71,6 +71,9 @@ public enum DropCause {
                     PROBE,
                     PROBE_ERROR,
                     CONNECTION_RATE,
+                    CONNECTION,
+                    COPY,
+                    HANDOVER_SLOT,
                     FINGERPRINT,
                     MARKER -> Optional.empty();
             case NAT_NEIGHBOUR -> Optional.of(NAT_NEIGHBOUR);
@@ -85,7 +88,7 @@ public enum DropCause {
             case ICMP -> Optional.of(ICMP);
             case NO_SOURCE_PORT -> Optional.of(NO_SOURCE_PORT);
             case CONNTRACK_FULL -> Optional.of(CONNTRACK_FULL);
-            case NO_CONNECTION -> Optional.of(NO_CONNECTION);
+            case NO_CONNECTION, FILLING -> Optional.of(NO_CONNECTION);
             case MISS -> Optional.of(ofMiss(Cookie.object(cookie)));
         });
     }
@@ -95,6 +98,7 @@ public enum DropCause {
             if (known.id() == table) {
                 return switch (known) {
                     case INGRESS -> NOT_IP;
+                    case RECEIVE_COPY, APPLY_COPY -> MALFORMED;
                     case CLAIM_SENDER, CLAIM_REVISION -> NOT_OURS;
                     case SLOT_FUNCTION -> NO_GENERATION;
                     case UN_DNAT, MEMBER_REPLY, CLIENT_REPLY -> NO_REPLY;
@@ -122,6 +126,17 @@ public enum DropCause {
                             SOURCE,
                             PORT_CHECK,
                             TRANSLATED,
+                            ROUTE,
+                            POOL,
+                            LOOKUP,
+                            ENTRY,
+                            DECISION,
+                            COMPARISON,
+                            DIVERSION,
+                            WRITE,
+                            STORE,
+                            REPLY_ENTRY,
+                            SEND_COPY,
                             FINGERPRINT,
                             MARKER -> DEFECT;
                 };

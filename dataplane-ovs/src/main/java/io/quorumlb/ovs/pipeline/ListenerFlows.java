@@ -62,6 +62,10 @@ final class ListenerFlows {
     private static void add(
             SwitchIntent intent, ServedListener listener, SortedMap<Integer, Integer> depths, FlowList flows) {
         listener(listener, instructions(intent, listener), depths.getOrDefault(listener.id(), 0), flows);
+        if (RouteFlows.takesPreviousWay(intent, listener)) {
+            int slots = SlotSets.activeSet(intent, listener);
+            RouteFlows.addCurrentWay(listener, slots, nextTable(listener, slots), flows);
+        }
         if (listener.connectionRate() > 0) {
             ConnectionRateFlows.add(intent, listener, flows);
         }
@@ -69,9 +73,12 @@ final class ListenerFlows {
 
     private static Instruction[] instructions(SwitchIntent intent, ServedListener listener) {
         int slots = SlotSets.activeSet(intent, listener);
-        PipelineTable next = nextTable(listener, slots);
+        PipelineTable next = RouteFlows.takesPreviousWay(intent, listener)
+                ? PipelineTable.SLOT_FUNCTION
+                : nextTable(listener, slots);
         List<Action> actions = new ArrayList<>(
                 List.of(new Action.SetField(Field.REG0, slots), new Action.SetField(Field.REG3, listener.id())));
+        RouteFlows.listenerFlags(intent, listener).ifPresent(actions::add);
         if (intent.forwardingOf(listener) != Forwarding.SOURCE_NAT) {
             return new Instruction[] {new Instruction.ApplyActions(actions), Pipeline.goTo(next)};
         }

@@ -65,6 +65,7 @@ public final class Pipeline {
         intent.probes().ifPresent(probes -> VipProbeFlows.add(intent, probes, pipeline.flows));
         ListenerFlows.add(intent, pipeline.flows);
         HandoverFlows.shared(pipeline.flows);
+        ConnectionTableFlows.addShared(intent, pipeline.flows);
         SortedSet<Forwarding> modes = modes(intent);
         modes.forEach(mode -> pipeline.flowsOf(mode).addShared());
         // A switch with only nat pools keeps the released flows.
@@ -166,13 +167,11 @@ public final class Pipeline {
         List<ServedListener> listeners = intent.listeners().stream()
                 .filter(listener -> listener.reaches(pool.id()))
                 .toList();
-        listeners.forEach(listener -> flows.add(
-                listener.fallsBackTo(pool.id())
-                        ? SlotFunctions.fallback(intent.slotFunction(), pool, listener)
-                        : SlotFunctions.flow(intent.slotFunction(), pool, listener)));
+        listeners.forEach(listener -> SlotFunctions.add(intent, pool, listener, flows));
         SegmentClientFlows.addRejection(intent, pool, flows);
         SlotSets.add(pool, listeners, flows);
         HandoverFlows.add(pool, listeners, intent.datapath(), intent.zones(), flows);
+        ConnectionTableFlows.addPool(pool, listeners, flows);
         flowsOf(pool.forwarding()).addPool(pool, listeners);
         EgressFlows.addMembers(intent, pool, flows);
         flows.add(GenerationMarker.flow(pool));

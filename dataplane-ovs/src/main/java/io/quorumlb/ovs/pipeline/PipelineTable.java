@@ -75,6 +75,32 @@ public enum PipelineTable {
     CLIENT_HOP(64),
     /** Passes the replies to probes of a VIP to the host. */
     PROBE_REPLY(70),
+    /** Decides whether a packet needs the connection table. */
+    ROUTE(79),
+    /** Prepares the label of a new entry. */
+    POOL(80),
+    /** Looks the packet up in the connection table. */
+    LOOKUP(81),
+    /** Loads a valid entry. */
+    ENTRY(82),
+    /** Chooses the member and the change of the entry. */
+    DECISION(83),
+    /** Compares the member with the slot's owner. */
+    COMPARISON(84),
+    /** Counts the packets for other members than the owner, and releases those of lost members. */
+    DIVERSION(85),
+    /** Subroutine: changes the entry, its reply entry and the peers' copies. */
+    WRITE(86),
+    /** Subroutine: commits one conntrack entry. */
+    STORE(87),
+    /** Subroutine: derives the entry for replies, where a forwarding mode needs one. */
+    REPLY_ENTRY(88),
+    /** Subroutine: sends a copy to the peers. */
+    SEND_COPY(89),
+    /** Unpacks a peer's copy and looks it up. */
+    RECEIVE_COPY(90),
+    /** Applies a copy to the connection table. */
+    APPLY_COPY(91),
     /** Shows which generation the switch holds; no packet reaches it. */
     MARKER(250);
 

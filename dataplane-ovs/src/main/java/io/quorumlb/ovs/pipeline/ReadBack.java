@@ -185,7 +185,8 @@ public final class ReadBack {
     /** A slot flow that does not continue to a member counts as having no owner. */
     private static int owner(Flow flow) {
         boolean forwards = flow.instructions().contains(new Instruction.GotoTable(PipelineTable.MEMBER.id()))
-                || flow.instructions().contains(new Instruction.GotoTable(PipelineTable.HANDOVER.id()));
+                || flow.instructions().contains(new Instruction.GotoTable(PipelineTable.HANDOVER.id()))
+                || flow.instructions().contains(new Instruction.GotoTable(PipelineTable.ROUTE.id()));
         return forwards ? (int) written(flow, Field.REG2).orElse(SlotTable.NO_OWNER) : SlotTable.NO_OWNER;
     }
 

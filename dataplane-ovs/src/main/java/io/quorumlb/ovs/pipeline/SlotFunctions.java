@@ -4,6 +4,7 @@ import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.connection.ListenerHandover;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
@@ -60,6 +61,41 @@ public final class SlotFunctions {
         };
     }
 
+    /** Adds the flows that assign a pool's slots to the packets of a listener that reaches it. */
+    static void add(SwitchIntent intent, ServedPool pool, ServedListener listener, FlowList flows) {
+        if (listener.fallsBackTo(pool.id())) {
+            flows.add(fallback(intent.slotFunction(), pool, listener));
+        } else if (listener.poolId() == pool.id()) {
+            flows.add(flow(intent.slotFunction(), pool, listener));
+        }
+        listener.handover()
+                .filter(handover ->
+                        handover.previousPool() == pool.id() && RouteFlows.takesPreviousWay(intent, listener))
+                .ifPresent(handover -> flows.add(previousWay(pool, listener, handover)));
+    }
+
+    /**
+     * Returns the flow for a listener's previous way. It never uses a group: a packet gets only one datapath hash, which
+     * the current way may need with another salt. {@code multipath} computes the same slot wherever nodes can agree on
+     * the datapath hash.
+     */
+    private static Flow previousWay(ServedPool pool, ServedListener listener, ListenerHandover handover) {
+        Match match =
+                ConnectionState.FLAGS.on(ConnectionState.PREVIOUS_WAY).match().with(Field.REG3, listener.id());
+        int set = handover.previousFailOpen() && pool.failOpen().isPresent() ? SlotSets.failOpen(pool.id()) : pool.id();
+        return new Flow(
+                new FlowKey(PipelineTable.SLOT_FUNCTION.id(), 150, match),
+                Cookie.of(Cookie.Kind.CONNECTION, pool.id(), listener.id()),
+                List.of(
+                        Instruction.ApplyActions.of(
+                                new Action.SetField(Field.REG0, set), multipath(pool, handover.previousHash())),
+                        Pipeline.goTo(PipelineTable.SLOTS)));
+    }
+
+    private static Action multipath(ServedPool pool, HashFields hash) {
+        return new Action.Multipath(packetFields(hash), pool.id(), pool.hashedSlots() - 1, Field.REG1);
+    }
+
     /** Returns the flow that assigns slots to a listener's packets. */
     static Flow flow(SlotFunction function, ServedPool pool, ServedListener listener) {
         return flow(function, pool, listener, 100, Match.of().with(Field.REG3, listener.id()));
@@ -81,11 +117,7 @@ public final class SlotFunctions {
                         key,
                         cookie,
                         List.of(
-                                Instruction.ApplyActions.of(new Action.Multipath(
-                                        packetFields(listener.hash()),
-                                        pool.id(),
-                                        pool.table().slots() - 1,
-                                        Field.REG1)),
+                                Instruction.ApplyActions.of(multipath(pool, listener.hash())),
                                 new Instruction.GotoTable(PipelineTable.SLOTS.id())));
     }
 
@@ -109,7 +141,7 @@ public final class SlotFunctions {
                     .anyMatch(listener -> usesGroup(intent.slotFunction(), listener));
             if (used) {
                 int id = groupOf(pool.id());
-                groups.put(id, group(id, pool.id(), pool.table().slots()));
+                groups.put(id, group(id, pool.id(), pool.hashedSlots()));
             }
         }
         return Collections.unmodifiableSortedMap(groups);

@@ -2,6 +2,7 @@ package io.quorumlb.ovs.pipeline;
 
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
@@ -65,7 +66,9 @@ public final class SlotSets {
 
     /** Returns all meters that our flows may use. */
     public static List<Meter> meters() {
-        return Stream.concat(Stream.of(REJECT_METER, SourceNatFlows.RELEASE_METER), ResponderFlows.meters().stream())
+        return Stream.concat(
+                        Stream.of(REJECT_METER, SourceNatFlows.RELEASE_METER, CopyFlows.METER),
+                        ResponderFlows.meters().stream())
                 .toList();
     }
 
@@ -95,10 +98,21 @@ public final class SlotSets {
     /** Adds the slot sets of a pool that its listeners can use. */
     static void add(ServedPool pool, List<ServedListener> listeners, FlowList flows) {
         boolean always = HandoverFlows.always(pool, listeners);
-        add(pool.id(), Cookie.Kind.SLOT, pool.id(), pool.table(), pool.slotHandover(), always, flows);
+        add(
+                pool,
+                Cookie.Kind.SLOT,
+                pool.id(),
+                pool.table(),
+                (slot, owner) -> instructions(pool, always, slot, owner),
+                flows);
         pool.failOpen()
                 .ifPresent(table -> add(
-                        pool.id(), Cookie.Kind.FAIL_OPEN, failOpen(pool.id()), table, Optional.empty(), false, flows));
+                        pool,
+                        Cookie.Kind.FAIL_OPEN,
+                        failOpen(pool.id()),
+                        table,
+                        (_, owner) -> untracked(owner),
+                        flows));
         boolean rejects = listeners.stream()
                 .anyMatch(listener ->
                         listener.poolId() == pool.id() && listener.whenEmpty() instanceof EmptyPolicy.Reject);
@@ -122,29 +136,61 @@ public final class SlotSets {
         return Match.of().with(Field.REG0, poolId, FAIL_OPEN - 1);
     }
 
+    /** Matches the packets of all listeners that reject their clients. */
+    static Match rejecting() {
+        return Match.of().with(Field.REG0, REJECT, REJECT);
+    }
+
+    /** Gives the instructions of a slot's flow; none if the slot needs no flow. */
+    private interface SlotInstructions {
+        List<Instruction> of(int slot, int owner);
+    }
+
     private static void add(
-            int poolId,
+            ServedPool pool,
             Cookie.Kind kind,
             int set,
             SlotTable table,
-            Optional<Handover> handover,
-            boolean always,
+            SlotInstructions instructions,
             FlowList flows) {
         Match ofSet = Match.of().with(Field.REG0, set);
-        for (int slot = 0; slot < table.slots(); slot++) {
-            int owner = table.owner(slot);
-            if (owner != SlotTable.NO_OWNER) {
-                int previousOwner = handover.isPresent() ? handover.get().previousOwner(slot) : SlotTable.NO_OWNER;
+        int slots = Math.max(table.slots(), pool.hashedSlots());
+        for (int slot = 0; slot < slots; slot++) {
+            int owner = table.owner(slot % table.slots());
+            List<Instruction> ofSlot = instructions.of(slot, owner);
+            if (!ofSlot.isEmpty()) {
+                boolean inTable = slot < table.slots() && owner != SlotTable.NO_OWNER;
                 flows.addUnique(new Flow(
                         new FlowKey(PipelineTable.SLOTS.id(), 100, ofSet.with(Field.REG1, slot)),
-                        Cookie.of(kind, poolId, slot),
-                        previousOwner == SlotTable.NO_OWNER && !always
-                                ? List.of(
-                                        Instruction.ApplyActions.of(new Action.SetField(Field.REG2, owner)),
-                                        Pipeline.goTo(PipelineTable.MEMBER))
-                                : HandoverFlows.slot(owner, previousOwner)));
+                        Cookie.of(inTable ? kind : Cookie.Kind.HANDOVER_SLOT, pool.id(), slot),
+                        ofSlot));
             }
         }
-        flows.add(PipelineTable.SLOTS, 50, ofSet, Cookie.of(Cookie.Kind.FAIL_CLOSE, poolId, 0));
+        flows.add(PipelineTable.SLOTS, 50, ofSet, Cookie.of(Cookie.Kind.FAIL_CLOSE, pool.id(), 0));
+    }
+
+    /** @param always whether the released flows track all slots of the pool */
+    private static List<Instruction> instructions(ServedPool pool, boolean always, int slot, int owner) {
+        if (pool.slotTracking().isPresent()) {
+            PoolTracking tracking = pool.slotTracking().get();
+            int previousOwner = tracking.previousOwner(slot);
+            return previousOwner == SlotTable.NO_OWNER
+                    ? untracked(owner)
+                    : RouteFlows.trackedSlot(
+                            owner, previousOwner, tracking.learning().contains(slot));
+        }
+        int previousOwner =
+                pool.slotHandover().isPresent() ? pool.slotHandover().get().previousOwner(slot) : SlotTable.NO_OWNER;
+        return owner == SlotTable.NO_OWNER || (previousOwner == SlotTable.NO_OWNER && !always)
+                ? untracked(owner)
+                : HandoverFlows.slot(owner, previousOwner);
+    }
+
+    private static List<Instruction> untracked(int owner) {
+        return owner == SlotTable.NO_OWNER
+                ? List.of()
+                : List.of(
+                        Instruction.ApplyActions.of(new Action.SetField(Field.REG2, owner)),
+                        Pipeline.goTo(PipelineTable.MEMBER));
     }
 }

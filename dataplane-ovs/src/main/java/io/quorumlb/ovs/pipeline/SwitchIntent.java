@@ -497,6 +497,21 @@ public record SwitchIntent(
             return forwarding == Forwarding.SOURCE_NAT ? Optional.empty() : handover;
         }
 
+        /** Returns the tracking that the slot flows implement. Source NAT tracks every connection and needs none. */
+        public Optional<PoolTracking> slotTracking() {
+            return forwarding == Forwarding.SOURCE_NAT ? Optional.empty() : tracking;
+        }
+
+        /** Returns the number of slots that packets are hashed to. A handover keeps a former, larger number. */
+        public int hashedSlots() {
+            return Math.max(
+                    table.slots(),
+                    slotTracking()
+                            .flatMap(PoolTracking::previousOwners)
+                            .map(SlotTable::slots)
+                            .orElse(0));
+        }
+
         /** Returns this pool with another forwarding mode. */
         public ServedPool with(Forwarding other) {
             return new ServedPool(id, generation, digest, table, members, failOpen, status, handover, other, tracking);

@@ -93,6 +93,11 @@ public final class FlatHost implements AutoCloseable {
         return result("echo", connection.id(), bytes, LONG_SECONDS);
     }
 
+    /** Closes a connection in order: sends a FIN and waits for the server's. */
+    public void finish(Greeting connection) {
+        succeed("finish", connection.id());
+    }
+
     /** Resets a connection. */
     public void reset(Greeting connection) {
         succeed("close", connection.id());

@@ -1,0 +1,180 @@
+package io.quorumlb.ovs.pipeline;
+
+import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.connection.ConnectionEntry;
+import io.quorumlb.ovs.connection.CopyKind;
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.Field;
+import java.util.List;
+
+/** The registers with which a packet passes the flows of the connection table. */
+final class ConnectionState {
+    /** The chosen member. It starts as the slot's owner, and is 0 if the slot has none. */
+    static final Field MEMBER = Field.REG2;
+
+    /** The member for a connection without an entry; 0 if that is the slot's owner. */
+    static final Field PREVIOUS = Field.REG5;
+
+    /** The slot's owner, from the lookup on. */
+    static final Field OWNER = Field.REG15;
+
+    /** The label of the entry. */
+    static final Field LABEL = Field.XXREG2;
+
+    /** What is known about the packet. The highest byte holds the flags of the entry's mark. */
+    static final RegisterFlags FLAGS = RegisterFlags.of(Field.REG14);
+
+    /** After the slot lookup the packet goes to {@link PipelineTable#ROUTE}, even if its slot is not tracked. */
+    static final long INTERCEPT = 1 << 13;
+
+    /** The packet is on the listener's previous way to its slot. */
+    static final long PREVIOUS_WAY = 1 << 2;
+
+    /** The packet has been on the previous way, whose result is in {@link #OWNER}. */
+    static final long BOTH_WAYS = 1 << 3;
+
+    /** The listener tracks its UDP flows in all slots. */
+    static final long REMEMBER = 1 << 4;
+
+    /** The connection has a valid entry. */
+    static final long KNOWN = 1 << 5;
+
+    /** The connection's member is lost, so its entry does not count. */
+    static final long RELEASED = 1 << 6;
+
+    /** The chosen member is not the slot's owner. */
+    static final long DIVERTED = 1 << 7;
+
+    static final long UDP = 1 << 8;
+
+    /** A UDP flow without an entry is older than the change. */
+    static final long LEARNING = 1 << 9;
+
+    /** The same for the listener's handover, which takes precedence over the slot's. */
+    static final long LISTENER_LEARNING = 1 << 10;
+
+    /** The switch has tried to create the entry of this SYN. */
+    static final long OPENED = 1 << 11;
+
+    /** The packet has no entry, and conntrack could create an established one from it. */
+    static final long ADOPTABLE = 1 << 12;
+
+    static final long ESTABLISHED = Integer.toUnsignedLong(ConnectionEntry.ESTABLISHED);
+    static final long CLOSED = ConnectionEntry.CLOSED;
+    static final long CARRIED = ConnectionEntry.CARRIED;
+    static final long COUNTED = ConnectionEntry.COUNTED;
+    static final long MARK_FLAGS = 0xffL << ConnectionEntry.MEMBER_BITS;
+
+    /** What {@link PipelineTable#WRITE} does. The low half holds the zone, the highest byte the kind of copy. */
+    static final RegisterFlags OPERATION = RegisterFlags.of(Action.Conntrack.ZONE_REGISTER);
+
+    /** Accompanies each of the operations below. If several are set, the first one runs. */
+    static final long WRITE = 1 << 16;
+
+    /** Creates the entry of a SYN, which expires soon unless it is established. */
+    static final long OPEN = 1 << 17;
+
+    /** As {@link #ESTABLISH}, and first deletes an entry that may be closed. */
+    static final long REPLACE = 1 << 18;
+
+    /** Makes an absent, half-open or established entry established. The packet must be UDP or a plain ACK. */
+    static final long ESTABLISH = 1 << 19;
+
+    /** Lets the entry expire soon. The packet must be a FIN or RST. */
+    static final long CLOSE = 1 << 20;
+
+    /** Only writes the mark and the label. */
+    static final long MARK = 1 << 21;
+
+    static final int COPY_OFFSET = 24;
+    static final long COPY_KIND = 0xffL << COPY_OFFSET;
+
+    /** All operations and the kind of copy. */
+    static final long ANY_OPERATION = 0xffff_0000L;
+
+    private static final long ZONE = 0xffff;
+
+    private ConnectionState() {}
+
+    /** Returns the action that selects an operation without a copy. */
+    static Action write(long operation) {
+        return OPERATION.off(ANY_OPERATION).on(WRITE | operation).set();
+    }
+
+    /** Returns the action that selects an operation and a copy to the peers. */
+    static Action write(long operation, CopyKind copy) {
+        return OPERATION.off(ANY_OPERATION).on(WRITE | operation | bits(copy)).set();
+    }
+
+    /** Returns the condition that a received copy, or the copy to send, has this kind. */
+    static RegisterFlags is(CopyKind copy) {
+        return OPERATION.off(COPY_KIND).on(bits(copy));
+    }
+
+    private static long bits(CopyKind copy) {
+        return (long) copy.code() << COPY_OFFSET;
+    }
+
+    /** Returns the action that selects a zone. */
+    static Action selectZone(int zone) {
+        return new Action.SetField(Action.Conntrack.ZONE_REGISTER, zone, ZONE);
+    }
+
+    /** Returns the actions that select the table's zone for a packet from a client. */
+    static List<Action> selectZone(SwitchIntent intent, Protocol protocol) {
+        List<Integer> zones = intent.zones().table(intent.datapath());
+        int bits = Integer.numberOfTrailingZeros(zones.size());
+        Action first = selectZone(zones.getFirst());
+        // Bit 0 is left out because Linux clients use only even ports.
+        return bits == 0
+                ? List.of(first)
+                : List.of(
+                        first,
+                        new Action.Move(Headers.sourcePort(protocol), 1, Action.Conntrack.ZONE_REGISTER, 0, bits));
+    }
+
+    /** Returns the action that looks the packet up in the selected zone and continues in a table. */
+    static Action lookUp(PipelineTable next) {
+        return new Action.Conntrack(Action.Conntrack.ZONE_IN_REGISTER, next.id());
+    }
+
+    /** Returns the actions that load the member, the flags and the label from the entry that a lookup found. */
+    static List<Action> loadEntry() {
+        return List.of(
+                new Action.Move(Field.CT_MARK, 0, MEMBER, 0, ConnectionEntry.MEMBER_BITS),
+                moveMarkFlags(Field.CT_MARK, FLAGS.register()),
+                new Action.Move(Field.CT_LABEL, LABEL));
+    }
+
+    /**
+     * Returns the action that commits the member, the flags and the label in the selected zone.
+     *
+     * @param next the table to recirculate to, or {@link Action.Conntrack#NO_RECIRCULATION}
+     * @param force whether to first delete an entry of the opposite direction
+     */
+    static Action commit(int next, boolean force) {
+        return new Action.Conntrack(
+                Action.Conntrack.ZONE_IN_REGISTER,
+                next,
+                true,
+                force,
+                List.of(
+                        new Action.Move(MEMBER, 0, Field.CT_MARK, 0, ConnectionEntry.MEMBER_BITS),
+                        moveMarkFlags(FLAGS.register(), Field.CT_MARK),
+                        new Action.Move(LABEL, Field.CT_LABEL)));
+    }
+
+    private static Action moveMarkFlags(Field from, Field to) {
+        return new Action.Move(from, ConnectionEntry.MEMBER_BITS, to, ConnectionEntry.MEMBER_BITS, Byte.SIZE);
+    }
+
+    /** Returns the action that runs a table's flow and then continues with the next action. */
+    static Action call(PipelineTable table) {
+        return new Action.Resubmit(table.id());
+    }
+
+    /** Returns the cookie of a flow that all pools share. */
+    static long sharedCookie() {
+        return Cookie.of(Cookie.Kind.CONNECTION, 0, 0);
+    }
+}

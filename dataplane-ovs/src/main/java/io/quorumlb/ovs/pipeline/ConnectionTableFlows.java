@@ -1,0 +1,37 @@
+package io.quorumlb.ovs.pipeline;
+
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.util.EnumSet;
+import java.util.List;
+
+/** Adds the flows of the replicated connection table, if the cluster uses it. */
+final class ConnectionTableFlows {
+    private static final List<PipelineTable> TABLES =
+            List.copyOf(EnumSet.range(PipelineTable.ROUTE, PipelineTable.APPLY_COPY));
+
+    private ConnectionTableFlows() {}
+
+    /** Adds the flows that all pools share. They accept copies even for pools that this node does not track yet. */
+    static void addShared(SwitchIntent intent, FlowList flows) {
+        intent.replication().ifPresent(replication -> {
+            TABLES.forEach(flows::addMiss);
+            RouteFlows.addShared(flows);
+            ConnectionLookupFlows.addShared(intent, flows);
+            ConnectionDecisionFlows.addShared(intent, replication, flows);
+            DiversionFlows.addShared(flows);
+            ConnectionWriteFlows.addShared(intent, flows);
+            CopyFlows.addShared(intent, replication, flows);
+        });
+    }
+
+    /** Adds a pool's flows while it is in a handover, or a listener tracks its UDP flows at all times. */
+    static void addPool(ServedPool pool, List<ServedListener> listeners, FlowList flows) {
+        pool.slotTracking()
+                .filter(tracking -> tracking.epoch() != 0 || listeners.stream().anyMatch(ServedListener::remembered))
+                .ifPresent(tracking -> {
+                    ConnectionLookupFlows.addPool(pool.id(), tracking.epoch(), flows);
+                    DiversionFlows.addPool(pool, tracking, flows);
+                });
+    }
+}

@@ -1,0 +1,36 @@
+package io.quorumlb.ovs.pipeline;
+
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Match;
+import java.util.List;
+
+/** Matches for the TCP packets that change a connection's state. */
+final class TcpFlags {
+    private static final int FIN = 0x01;
+    private static final int SYN = 0x02;
+    private static final int RST = 0x04;
+    private static final int ACK = 0x10;
+
+    private TcpFlags() {}
+
+    /** Matches the first packet of a connection. */
+    static Match syn(IpFamily family) {
+        return tcp(family, SYN, SYN | ACK);
+    }
+
+    /** Matches the packets of an established connection, with or without data. */
+    static Match plainAck(IpFamily family) {
+        return tcp(family, ACK, FIN | SYN | RST | ACK);
+    }
+
+    /** Returns two matches without a common packet, which together cover FIN and RST. */
+    static List<Match> finOrRst(IpFamily family) {
+        return List.of(tcp(family, FIN, FIN | SYN | RST), tcp(family, RST, SYN | RST));
+    }
+
+    private static Match tcp(IpFamily family, int flags, int mask) {
+        return Headers.transport(family, Protocol.TCP).with(Field.TCP_FLAGS, flags, mask);
+    }
+}
