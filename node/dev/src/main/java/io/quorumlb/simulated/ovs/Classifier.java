@@ -1,6 +1,7 @@
 package io.quorumlb.simulated.ovs;
 
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
@@ -8,6 +9,7 @@ import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -52,13 +54,13 @@ final class Classifier {
     private static final int TTL = FieldIndex.of(Field.IP_TTL);
 
     /** A flow with its match as three parallel arrays: field word, mask and value. */
-    private static final class CompiledFlow {
-        private final Flow flow;
+    static final class CompiledFlow {
+        final Flow flow;
         private final int[] words;
         private final long[] masks;
         private final long[] values;
 
-        private CompiledFlow(Flow flow) {
+        CompiledFlow(Flow flow) {
             this.flow = flow;
             List<Match.Term> terms = flow.key().match().terms();
             List<Match.Term> wide =
@@ -77,7 +79,7 @@ final class Classifier {
                     .toArray();
         }
 
-        private boolean matches(long[] packet) {
+        boolean matches(long[] packet) {
             for (int i = 0; i < words.length; i++) {
                 if ((packet[words[i]] & masks[i]) != values[i]) {
                     return false;
@@ -90,6 +92,7 @@ final class Classifier {
     private final SortedMap<Integer, List<CompiledFlow>> tables = new TreeMap<>();
     private final IntPredicate portExists;
     private final Map<Integer, Group> groups;
+    private final LearnedFlows learned;
 
     /**
      * Compiles the flows.
@@ -98,7 +101,8 @@ final class Classifier {
      * @param groups the groups by ID
      * @param portExists tests whether the switch has a port number
      */
-    Classifier(Iterable<Flow> flows, Map<Integer, Group> groups, IntPredicate portExists) {
+    Classifier(Iterable<Flow> flows, Map<Integer, Group> groups, LearnedFlows learned, IntPredicate portExists) {
+        this.learned = learned;
         this.portExists = portExists;
         this.groups = new TreeMap<>(groups);
         for (Flow flow : flows) {
@@ -107,6 +111,9 @@ final class Classifier {
     }
 
     private Optional<Flow> find(int table, long[] packet) {
+        if (table == FlowKey.CLIENT_TABLE) {
+            return learned.find(packet);
+        }
         for (CompiledFlow compiled : tables.getOrDefault(table, List.of())) {
             if (compiled.matches(packet)) {
                 return Optional.of(compiled.flow);
@@ -115,43 +122,54 @@ final class Classifier {
         return Optional.empty();
     }
 
+    /** Receives the effects of a packet on the flow tables. A trace has none. */
+    interface Observer {
+        Observer NONE = new Observer() {};
+
+        default void onMatch(FlowKey key) {}
+
+        /** Receives a learn action of the client table, with the packet at that point. */
+        default void onLearn(Action.Learn learn, long[] fields) {}
+    }
+
     /**
      * Returns the verdict for a packet.
      *
-     * @param onMatch receives each flow that the packet matches
+     * @param observer receives the flows that the packet matches and learns
      * @param conntrack the conntrack table; if empty, no connection is tracked, not even this packet's
      * @param onFinish receives the packet in its final state
      */
     Verdict forward(
-            Packet packet,
-            Consumer<FlowKey> onMatch,
-            Optional<SimulatedConntrack> conntrack,
-            Consumer<Packet> onFinish) {
+            Packet packet, Observer observer, Optional<SimulatedConntrack> conntrack, Consumer<Packet> onFinish) {
         long[] fields = packet.values();
         // A TCP packet without flags counts as the SYN of a new connection.
         if (fields[FieldIndex.of(Field.TCP_FLAGS)] == 0 && fields[FieldIndex.of(Field.IP_PROTO)] == IPPROTO_TCP) {
             fields[FieldIndex.of(Field.TCP_FLAGS)] = SYN;
         }
-        var traversal = new Traversal(onMatch, conntrack);
+        var traversal = new Traversal(fields, observer, conntrack);
         traversal.lookUp(0, fields);
-        onFinish.accept(Packet.withRegisters(fields));
+        onFinish.accept(Packet.withRegisters(traversal.finalFields));
         return traversal.verdict();
     }
 
     /** One packet's way through the tables. */
     private final class Traversal {
-        private final Consumer<FlowKey> onMatch;
+        private final Observer observer;
         private final Optional<SimulatedConntrack> conntrack;
         private final List<FlowKey> path = new ArrayList<>();
         private final List<Verdict.Departure> departures = new ArrayList<>();
-        private final Deque<BigInteger> stack = new ArrayDeque<>();
+        private Deque<BigInteger> stack = new ArrayDeque<>();
+        /** The packet after its last recirculation. */
+        private long[] finalFields;
+
         private Verdict.Cause cause = Verdict.Cause.FLOW;
         private int lastTable;
         /** Set when no further action may run. */
         private boolean aborted;
 
-        Traversal(Consumer<FlowKey> onMatch, Optional<SimulatedConntrack> conntrack) {
-            this.onMatch = onMatch;
+        Traversal(long[] fields, Observer observer, Optional<SimulatedConntrack> conntrack) {
+            this.finalFields = fields;
+            this.observer = observer;
             this.conntrack = conntrack;
         }
 
@@ -173,7 +191,7 @@ final class Classifier {
                 abort(Verdict.Cause.CIRCLE);
                 return;
             }
-            onMatch.accept(flow.get().key());
+            observer.onMatch(flow.get().key());
             for (Instruction instruction : flow.get().instructions()) {
                 if (aborted) {
                     return;
@@ -222,13 +240,15 @@ final class Classifier {
                         // The simulation has no controller to receive packets, and no time in which a meter could
                         // overflow.
                     }
+                    case Action.Learn learn when learn.key().table() == FlowKey.CLIENT_TABLE -> learn(learn, fields);
                     case Action.Learn _ -> {
                         // The switch adds the flow afterwards, and only for a packet that is not merely traced.
                     }
-                    case Action.Clone(List<Action> inner) -> apply(inner, fields.clone());
+                    case Action.Clone(List<Action> inner) -> fork(() -> apply(inner, fields.clone()));
                     case Action.Push(Field field) -> stack.push(readField(fields, field));
                     case Action.Pop(Field field) -> writeField(fields, field, stack.pop());
-                    case Action.Encap _, Action.Decap _ -> abort(Verdict.Cause.FLOW);
+                    case Action.Encap(Action.Header header) -> Encapsulation.add(header, fields);
+                    case Action.Decap _ -> Encapsulation.remove(fields);
                     case Action.ConntrackClear _ -> SimulatedConntrack.clear(fields);
                     case Action.Conntrack track -> track(track, fields, i == actions.size() - 1);
                     case Action.ToGroup(int id) -> toGroup(id, fields);
@@ -237,6 +257,19 @@ final class Classifier {
                         throw new IllegalStateException("the simulated switch does not support " + unknown);
                 }
             }
+        }
+
+        private void learn(Action.Learn learn, long[] fields) {
+            boolean admitted = learned.admits(learn);
+            if (admitted) {
+                observer.onLearn(learn, fields);
+            }
+            learn.limit()
+                    .ifPresent(limit -> write(
+                            fields,
+                            FieldIndex.of(limit.result()),
+                            (admitted ? 1L : 0) << limit.bit(),
+                            1L << limit.bit()));
         }
 
         /** Executes a group's actions. A missing group drops the packet. */
@@ -258,16 +291,31 @@ final class Classifier {
             }
         }
 
-        /** A recirculation that further actions follow works on a copy of the packet, which continues untracked. */
+        /** A recirculation works on a copy of the packet. The original continues untracked. */
         private void track(Action.Conntrack track, long[] fields, boolean last) {
-            conntrack.orElseGet(SimulatedConntrack::new).track(track, fields, () -> apply(track.onCommit(), fields));
-            boolean recirculates = track.next() != Action.Conntrack.NO_RECIRCULATION;
-            if (recirculates) {
-                lookUp(track.next(), last ? fields : fields.clone());
+            int zone = track.zone() == Action.Conntrack.ZONE_IN_REGISTER
+                    ? (int) fields[FieldIndex.of(Action.Conntrack.ZONE_REGISTER)] & ConntrackZones.ZONE_MAX
+                    : track.zone();
+            conntrack
+                    .orElseGet(SimulatedConntrack::new)
+                    .track(track, zone, fields, () -> apply(track.onCommit(), fields));
+            if (track.next() != Action.Conntrack.NO_RECIRCULATION) {
+                long[] copy = fields.clone();
+                if (last) {
+                    finalFields = copy;
+                }
+                fork(() -> lookUp(track.next(), copy));
             }
-            if (!recirculates || !last) {
-                SimulatedConntrack.clear(fields);
-            }
+            SimulatedConntrack.clear(fields);
+        }
+
+        /** Processes a copy of the packet, whose stack and whose end do not affect the original. */
+        private void fork(Runnable process) {
+            Deque<BigInteger> original = stack;
+            stack = new ArrayDeque<>(original);
+            process.run();
+            stack = original;
+            aborted = cause == Verdict.Cause.CIRCLE;
         }
     }
 
@@ -276,6 +324,13 @@ final class Classifier {
     }
 
     private static void move(Action.Move move, long[] fields) {
+        if (Math.max(move.sourceOffset(), move.destinationOffset()) + move.bits() <= Long.SIZE) {
+            long low = -1L >>> (Long.SIZE - move.bits());
+            long value = fields[FieldIndex.of(move.source())] >>> move.sourceOffset() & low;
+            int offset = move.destinationOffset();
+            write(fields, FieldIndex.of(move.destination()), value << offset, low << offset);
+            return;
+        }
         BigInteger mask = BigInteger.ONE.shiftLeft(move.bits()).subtract(BigInteger.ONE);
         BigInteger bits = readField(fields, move.source())
                 .shiftRight(move.sourceOffset())
@@ -293,10 +348,9 @@ final class Classifier {
     }
 
     private static BigInteger readField(long[] fields, Field field) {
-        return unsigned(fields[FieldIndex.high(field)]).shiftLeft(Long.SIZE).or(unsigned(fields[FieldIndex.of(field)]));
-    }
-
-    private static BigInteger unsigned(long word) {
-        return new BigInteger(Long.toUnsignedString(word));
+        ByteBuffer words = ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(fields[FieldIndex.high(field)])
+                .putLong(fields[FieldIndex.of(field)]);
+        return new BigInteger(1, words.array());
     }
 }

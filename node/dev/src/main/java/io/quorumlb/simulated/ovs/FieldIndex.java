@@ -4,10 +4,15 @@ import io.quorumlb.ovs.flow.Field;
 
 /**
  * The positions of a field in an array of header values. The first half of the array holds the low words, the second
- * half the high words.
+ * half the high words. The words of an encapsulated frame follow.
  */
 final class FieldIndex {
-    static final int WORDS = 2 * Field.values().length;
+    private static final int FIELDS = Field.values().length;
+
+    /** The position of the first word that {@link Encapsulation} uses. */
+    static final int ENCAPSULATED = 2 * FIELDS;
+
+    static final int WORDS = ENCAPSULATED + Encapsulation.WORDS;
 
     private FieldIndex() {}
 
@@ -17,6 +22,6 @@ final class FieldIndex {
     }
 
     static int high(Field field) {
-        return WORDS / 2 + of(field);
+        return FIELDS + of(field);
     }
 }

@@ -26,12 +26,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The flows, groups and meters of a simulated switch, with OpenFlow semantics. */
-final class FlowTables {
+final class FlowTables implements Classifier.Observer {
     private static final int PACKET_BYTES = 60;
 
     private static final class FlowEntry {
@@ -56,7 +57,10 @@ final class FlowTables {
     private final SortedMap<Integer, InstalledMeter> meters = new TreeMap<>();
     private final Map<Integer, Integer> limits = new TreeMap<>();
 
-    FlowTables(CookieOwner owner) {
+    final LearnedFlows clients;
+
+    FlowTables(CookieOwner owner, LongSupplier nanos) {
+        this.clients = new LearnedFlows(nanos);
         this.owner = owner;
     }
 
@@ -81,7 +85,16 @@ final class FlowTables {
         return new SwitchSnapshot(FlowMap.of(own), foreign, new TreeMap<>(ports), groups, meters);
     }
 
-    void count(FlowKey key) {
+    @Override
+    public void onLearn(Action.Learn learn, long[] fields) {
+        clients.learn(learn, fields);
+    }
+
+    @Override
+    public void onMatch(FlowKey key) {
+        if (key.table() == FlowKey.CLIENT_TABLE) {
+            clients.count(key);
+        }
         FlowEntry entry = flows.get(key);
         if (entry != null) {
             entry.packets++;
@@ -117,7 +130,9 @@ final class FlowTables {
         delta.putGroups().forEach(group -> groups.put(group.id(), group));
         delta.deleteGroups().forEach(groups::remove);
         Set<Long> orphaned = learnedCookies(flows.values());
-        orphaned.removeAll(learnedCookies(after.values()));
+        Set<Long> learning = learnedCookies(after.values());
+        orphaned.removeAll(learning);
+        clients.retain(learning);
         flows.clear();
         flows.putAll(after);
         flows.values().removeIf(entry -> orphaned.contains(entry.flow.cookie()));
@@ -129,6 +144,7 @@ final class FlowTables {
         boolean added = false;
         for (Action.Learn learn : Stream.ofNullable(flows.get(matched))
                 .flatMap(FlowTables::learnActions)
+                .filter(action -> action.key().table() != FlowKey.CLIENT_TABLE)
                 .toList()) {
             FlowEntry before = flows.put(learn.key(), added(learn.learned(), flows));
             added |= before == null || !before.flow.equals(learn.learned());
@@ -156,6 +172,12 @@ final class FlowTables {
                 .flatMap(instruction -> instruction instanceof Instruction.ApplyActions(List<Action> actions)
                         ? actions.stream()
                         : Stream.empty());
+    }
+
+    boolean sendsToController(FlowKey key) {
+        return Stream.ofNullable(flows.get(key))
+                .flatMap(entry -> actions(entry.flow))
+                .anyMatch(Action.Controller.class::isInstance);
     }
 
     List<Meter> meters(FlowKey key) {
@@ -196,6 +218,7 @@ final class FlowTables {
 
     void clear() {
         flows.clear();
+        clients.retain(Set.of());
         groups.clear();
         meters.clear();
     }

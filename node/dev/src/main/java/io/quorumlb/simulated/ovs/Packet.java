@@ -5,6 +5,11 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.connection.ConnectionEntry;
+import io.quorumlb.ovs.connection.CopyFrame;
+import io.quorumlb.ovs.connection.CopyKind;
+import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.packet.ArpFrame;
 import io.quorumlb.ovs.packet.NeighbourFrame;
@@ -125,6 +130,48 @@ public final class Packet {
                         .with(Field.IPV6_DST, it.receiver());
             case VipClaim nested -> claim(inPort, nested);
         };
+    }
+
+    /** Returns the packet that {@link CopyFrame#bytes} encodes. */
+    public static Packet copy(int inPort, MacAddress source, MacAddress destination, CopyFrame copy) {
+        ConnectionEntry entry = copy.entry();
+        var innerSource = new MacAddress(entry.labelHigh() & Field.ETH_SRC.fullMask());
+        var innerDestination = new MacAddress(entry.labelHigh() >>> Field.ETH_SRC.bits());
+        Packet inner = entry.protocol() == Protocol.UDP
+                ? udp(
+                        inPort,
+                        innerSource,
+                        innerDestination,
+                        entry.client(),
+                        entry.clientPort(),
+                        entry.vip(),
+                        entry.vipPort())
+                : tcp(
+                                inPort,
+                                innerSource,
+                                innerDestination,
+                                entry.client(),
+                                entry.clientPort(),
+                                entry.vip(),
+                                entry.vipPort())
+                        .with(Field.TCP_FLAGS, copy.kind() == CopyKind.CLOSE ? ProtocolState.RST | ACK : ACK);
+        long[] words = inner.values();
+        Encapsulation.add(Action.Header.NSH, words);
+        Encapsulation.add(Action.Header.ETHERNET, words);
+        return new Packet(words)
+                .with(Field.ETH_SRC, source.value())
+                .with(Field.ETH_DST, destination.value())
+                .with(Field.NSH_SPI, entry.member())
+                .with(Field.NSH_SI, copy.kind().code())
+                .with(Field.NSH_C1, copy.tag() >>> Integer.SIZE)
+                .with(Field.NSH_C2, copy.tag() & Field.NSH_C2.fullMask())
+                .with(Field.NSH_C3, entry.labelLow() & Field.NSH_C3.fullMask())
+                .with(Field.NSH_C4, entry.labelLow() >>> Integer.SIZE);
+    }
+
+    /** Returns true if this is the copy of a connection. */
+    public boolean isCopy() {
+        return get(Field.ETH_TYPE) == CopyFrame.ETHERTYPE;
     }
 
     /**

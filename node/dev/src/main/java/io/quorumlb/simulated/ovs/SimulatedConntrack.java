@@ -2,24 +2,35 @@ package io.quorumlb.simulated.ovs;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.connection.ConnectionEntry;
+import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Nat;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A simulated conntrack table with marks, labels and address translation. Both directions share an entry. Entries never
- * expire, no packet is invalid, and no ICMP error is related to a connection.
+ * A simulated conntrack table of the userspace datapath, with zones, marks, labels, address translation, timeouts and
+ * zone limits. Both directions share an entry. No ICMP error is related to a connection.
  */
 public final class SimulatedConntrack {
-    private static final int SYN_ACK = 0x12;
-    private static final int TRACKED_NEW = 0x21;
-    private static final int TRACKED_REPLY = 0x2a;
+    private static final int NEW = 0x01;
+    private static final int ESTABLISHED = 0x02;
+    private static final int REPLY = 0x08;
+    private static final int INVALID = 0x10;
+    private static final int TRACKED = 0x20;
     private static final int SOURCE_TRANSLATED = 0x40;
     private static final int DESTINATION_TRANSLATED = 0x80;
     private static final int EPHEMERAL_FIRST = 1024;
@@ -34,6 +45,22 @@ public final class SimulatedConntrack {
     /** Holds each entry under the keys of both directions. */
     private final Map<Key, Entry> entries = new HashMap<>();
 
+    /** The entries of each zone, oldest first. Expired ones stay until something meets them. */
+    private final Map<Integer, Set<Entry>> zones = new TreeMap<>();
+
+    private final Map<Integer, Integer> limits = new TreeMap<>();
+    private final LongSupplier nanos;
+
+    /** Creates a table whose entries never expire. */
+    public SimulatedConntrack() {
+        this(() -> 0);
+    }
+
+    /** Creates a table whose entries expire by a clock in nanoseconds. */
+    public SimulatedConntrack(LongSupplier nanos) {
+        this.nanos = nanos;
+    }
+
     private record Endpoint(IpAddress address, int port) {}
 
     private record Key(int zone, long protocol, Endpoint source, Endpoint destination) {
@@ -46,6 +73,10 @@ public final class SimulatedConntrack {
                     new Endpoint(packet.destination(), packet.destinationPort()));
         }
 
+        boolean isTcp() {
+            return protocol == Packet.IPPROTO_TCP;
+        }
+
         Key reversed() {
             return new Key(zone, protocol, destination, source);
         }
@@ -56,40 +87,137 @@ public final class SimulatedConntrack {
         private final Key translated;
         private final Nat.Side side;
         private final long[] stored = new long[STORED.length];
+        private final ProtocolState state;
+        private long expiresAt;
 
         Entry(Key original, Key translated, Nat.Side side) {
             this.original = original;
             this.translated = translated;
             this.side = side;
+            state = original.isTcp() ? new ProtocolState.Tcp() : new ProtocolState.Datagrams();
         }
     }
 
     /**
-     * Executes a {@code ct} action on a packet. A SYN-ACK does not create an entry, and neither does a packet for which
-     * no port is free; it stays untranslated, as in the userspace datapath.
+     * Executes a {@code ct} action on a packet. A packet that gets no entry, because its zone is full or no port is
+     * free, continues untranslated.
      *
+     * @param zone the action's zone, which may come from a register
      * @param onCommit executes the nested actions
      */
-    void track(Action.Conntrack action, long[] fields, Runnable onCommit) {
-        Key key = Key.of(action.zone(), fields);
-        boolean creates = action.commit() && (fields[FieldIndex.of(Field.TCP_FLAGS)] & SYN_ACK) != SYN_ACK;
-        Optional<Entry> found = Optional.ofNullable(entries.get(key))
-                .or(() -> creates ? create(key, action.nat().orElse(Nat.EXISTING)) : Optional.empty());
+    void track(Action.Conntrack action, int zone, long[] fields, Runnable onCommit) {
+        Key key = Key.of(zone, fields);
+        int flags = (int) fields[FieldIndex.of(Field.TCP_FLAGS)];
         clear(fields);
-        fields[STATE] = TRACKED_NEW;
-        found.ifPresent(entry -> {
-            for (int i = 0; i < STORED.length; i++) {
-                fields[STORED[i]] = entry.stored[i];
+        Optional<Entry> found = find(key);
+        if (found.isPresent() && action.force() && !key.equals(found.get().original)) {
+            remove(found.get());
+            found = Optional.empty();
+        }
+        int state = NEW;
+        if (found.isPresent()) {
+            boolean reply = !key.equals(found.get().original);
+            switch (found.get().state.update(flags, reply)) {
+                case ESTABLISHED -> state = ESTABLISHED | (reply ? REPLY : 0);
+                case STILL_NEW -> state = NEW;
+                case INVALID -> state = INVALID;
+                case REOPENED -> {
+                    remove(found.get());
+                    found = Optional.empty();
+                }
             }
-            onCommit.run();
-            Arrays.setAll(entry.stored, i -> fields[STORED[i]]);
+        }
+        if (found.isEmpty() && key.isTcp() && !ProtocolState.Tcp.opens(flags)) {
+            state = INVALID;
+        } else if (found.isEmpty() && action.commit()) {
+            found = create(key, action.nat().orElse(Nat.EXISTING));
+        }
+        fields[STATE] = TRACKED | state;
+        if (found.isEmpty()) {
+            return;
+        }
+        Entry entry = found.get();
+        if (state != INVALID) {
+            entry.expiresAt = nanos.getAsLong() + entry.state.timeout().toNanos();
+        }
+        for (int i = 0; i < STORED.length; i++) {
+            fields[STORED[i]] = entry.stored[i];
+        }
+        onCommit.run();
+        Arrays.setAll(entry.stored, i -> fields[STORED[i]]);
+        if (action.nat().isPresent() && entry.side != Nat.Side.NONE) {
             boolean reply = !key.equals(entry.original);
-            fields[STATE] = reply ? TRACKED_REPLY : TRACKED_NEW;
-            if (action.nat().isPresent() && entry.side != Nat.Side.NONE) {
-                write(reply ? entry.original.reversed() : entry.translated, fields);
-                fields[STATE] |= (entry.side == Nat.Side.SOURCE) != reply ? SOURCE_TRANSLATED : DESTINATION_TRANSLATED;
-            }
-        });
+            write(reply ? entry.original.reversed() : entry.translated, fields);
+            fields[STATE] |= (entry.side == Nat.Side.SOURCE) != reply ? SOURCE_TRANSLATED : DESTINATION_TRANSLATED;
+        }
+    }
+
+    /** Returns the TCP and UDP entries of a zone, oldest first; the client is the end that created the entry. */
+    public List<StoredEntry> entries(int zone) {
+        return live(zone).stream()
+                .filter(entry -> entry.original.isTcp() || entry.original.protocol() == Packet.IPPROTO_UDP)
+                .map(entry -> new StoredEntry(
+                        new ConnectionEntry(
+                                entry.original.isTcp() ? Protocol.TCP : Protocol.UDP,
+                                entry.original.source().address(),
+                                entry.original.source().port(),
+                                entry.original.destination().address(),
+                                entry.original.destination().port(),
+                                (int) entry.stored[0],
+                                entry.stored[2],
+                                entry.stored[1]),
+                        (int) TimeUnit.NANOSECONDS.toSeconds(entry.expiresAt - nanos.getAsLong())))
+                .toList();
+    }
+
+    /** Deletes the entry with the same tuple in either direction, if the zone has one. */
+    public void delete(int zone, ConnectionEntry entry) {
+        find(new Key(
+                        zone,
+                        entry.protocol() == Protocol.TCP ? Packet.IPPROTO_TCP : Packet.IPPROTO_UDP,
+                        new Endpoint(entry.client(), entry.clientPort()),
+                        new Endpoint(entry.vip(), entry.vipPort())))
+                .ifPresent(this::remove);
+    }
+
+    /** Limits the number of entries in a zone; existing entries stay. */
+    public void limit(int zone, int entriesMax) {
+        limits.put(zone, entriesMax);
+    }
+
+    /** Forgets all entries and limits, as a restart of the switch does. */
+    void reset() {
+        entries.clear();
+        zones.clear();
+        limits.clear();
+    }
+
+    private Optional<Entry> find(Key key) {
+        return Optional.ofNullable(entries.get(key)).filter(entry -> !removeIfExpired(entry));
+    }
+
+    private List<Entry> live(int zone) {
+        return List.copyOf(zones.getOrDefault(zone, Set.of())).stream()
+                .filter(entry -> !removeIfExpired(entry))
+                .toList();
+    }
+
+    private boolean removeIfExpired(Entry entry) {
+        boolean expired = nanos.getAsLong() >= entry.expiresAt;
+        if (expired) {
+            remove(entry);
+        }
+        return expired;
+    }
+
+    private void remove(Entry entry) {
+        entries.remove(entry.original);
+        entries.remove(entry.translated.reversed());
+        zone(entry.original.zone()).remove(entry);
+    }
+
+    private Set<Entry> zone(int zone) {
+        return zones.computeIfAbsent(zone, _ -> new LinkedHashSet<>());
     }
 
     /** Removes the conntrack state, mark and label from a packet. */
@@ -101,13 +229,18 @@ public final class SimulatedConntrack {
     }
 
     private Optional<Entry> create(Key key, Nat nat) {
+        Integer limit = limits.get(key.zone());
+        if (limit != null && live(key.zone()).size() >= limit) {
+            return Optional.empty();
+        }
         Optional<Entry> created = translations(key, nat)
-                .filter(translated -> !entries.containsKey(translated.reversed()))
+                .filter(translated -> find(translated.reversed()).isEmpty())
                 .findFirst()
                 .map(translated -> new Entry(key, translated, nat.side()));
         created.ifPresent(entry -> {
             entries.put(entry.original, entry);
             entries.put(entry.translated.reversed(), entry);
+            zone(key.zone()).add(entry);
         });
         return created;
     }
@@ -132,7 +265,7 @@ public final class SimulatedConntrack {
 
     private static void write(Key key, long[] fields) {
         boolean ipv6 = key.source().address().family() == IpFamily.IPV6;
-        boolean tcp = key.protocol() == Packet.IPPROTO_TCP;
+        boolean tcp = key.isTcp();
         long[] rewritten = Packet.withRegisters(fields)
                 .with(ipv6 ? Field.IPV6_SRC : Field.IPV4_SRC, key.source().address())
                 .with(ipv6 ? Field.IPV6_DST : Field.IPV4_DST, key.destination().address())

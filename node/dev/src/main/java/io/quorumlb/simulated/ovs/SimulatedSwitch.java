@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -37,7 +38,7 @@ import java.util.function.UnaryOperator;
  * limit.
  *
  * <p>Differences from Open vSwitch: counters update immediately; among flows of equal priority the lower key wins,
- * which OpenFlow leaves undefined; flows never time out; meters never drop; actions and matches that quorumlb
+ * which OpenFlow leaves undefined; only the learned flows of clients time out; meters never drop; actions and matches that quorumlb
  * never writes are unsupported.
  */
 public final class SimulatedSwitch implements Datapath {
@@ -55,6 +56,8 @@ public final class SimulatedSwitch implements Datapath {
 
     private final Map<String, SwitchPort> ports = new TreeMap<>();
     private final FlowTables tables;
+    private final SimulatedConntrack conntrack;
+    private final Consumer<Verdict.Departure> network;
     private final Map<Integer, Long> packetsOut = new TreeMap<>();
     private final Deque<Failure> failures = new ArrayDeque<>();
     private final Connection first = new Connection();
@@ -73,7 +76,20 @@ public final class SimulatedSwitch implements Datapath {
      * @param ports all ports of the switch
      */
     public SimulatedSwitch(CookieOwner owner, Collection<SwitchPort> ports) {
-        tables = new FlowTables(owner);
+        this(owner, ports, () -> 0, _ -> {});
+    }
+
+    /**
+     * Creates a running switch with a clock and a network.
+     *
+     * @param nanos the clock by which conntrack entries expire
+     * @param network receives the copies of connections that the controller sends
+     */
+    public SimulatedSwitch(
+            CookieOwner owner, Collection<SwitchPort> ports, LongSupplier nanos, Consumer<Verdict.Departure> network) {
+        this.network = network;
+        conntrack = new SimulatedConntrack(nanos);
+        tables = new FlowTables(owner, nanos);
         ports.forEach(port -> this.ports.put(port.name(), port));
     }
 
@@ -154,7 +170,7 @@ public final class SimulatedSwitch implements Datapath {
 
         @Override
         public ConnectionTable connections() {
-            return new SimulatedConnectionTable();
+            return new SimulatedConnectionTable(SimulatedSwitch.this, () -> connect("use the connection table of"));
         }
 
         private void connect(String verb) throws DatapathException {
@@ -273,11 +289,12 @@ public final class SimulatedSwitch implements Datapath {
         reachable = true;
     }
 
-    /** Stops the switch: it loses its flows and forwards nothing. */
+    /** Stops the switch: it loses its flows and conntrack entries, and forwards nothing. */
     public void stop() {
         running = false;
         epoch++;
         tables.clear();
+        conntrack.reset();
         changed();
     }
 
@@ -346,6 +363,11 @@ public final class SimulatedSwitch implements Datapath {
         return tables.flows();
     }
 
+    /** Returns true if a flow sends its packets to the controller. */
+    public boolean sendsToController(FlowKey key) {
+        return tables.sendsToController(key);
+    }
+
     /** Returns the meters that a flow applies. */
     public List<Meter> meters(FlowKey key) {
         return tables.meters(key);
@@ -356,9 +378,24 @@ public final class SimulatedSwitch implements Datapath {
         return version;
     }
 
+    /** Returns the conntrack table that {@link #forward} uses. */
+    public SimulatedConntrack conntrack() {
+        return conntrack;
+    }
+
+    /** Returns the learned flows of clients whose cookies match in the masked bits. */
+    List<InstalledFlow> clientFlows(long cookie, long mask) {
+        return tables.clients.withCookie(cookie, mask);
+    }
+
+    void transmit(Verdict.Departure frame) {
+        packetsOut.merge(frame.port(), 1L, Long::sum);
+        network.accept(frame);
+    }
+
     /** Sends a packet through the flows, counts it and executes the learn actions of its last flow. */
     public Verdict forward(Packet packet) {
-        Verdict verdict = forward(packet, tables::count, Optional.empty(), _ -> {});
+        Verdict verdict = forward(packet, tables, Optional.of(conntrack), _ -> {});
         if (!verdict.path().isEmpty() && tables.learn(verdict.path().getLast())) {
             changed();
         }
@@ -376,23 +413,24 @@ public final class SimulatedSwitch implements Datapath {
      * @param end receives the packet with its final registers, even if it is dropped
      */
     public Verdict trace(Packet packet, Consumer<Packet> end) {
-        return forward(packet, _ -> {}, Optional.empty(), end);
+        return forward(packet, Classifier.Observer.NONE, Optional.empty(), end);
     }
 
     /** Returns the verdict for a packet with the given conntrack table, which the packet updates. */
     public Verdict trace(Packet packet, SimulatedConntrack conntrack) {
-        return forward(packet, _ -> {}, Optional.of(conntrack), _ -> {});
+        return forward(packet, Classifier.Observer.NONE, Optional.of(conntrack), _ -> {});
     }
 
     private Verdict forward(
-            Packet packet, Consumer<FlowKey> onMatch, Optional<SimulatedConntrack> conntrack, Consumer<Packet> end) {
+            Packet packet, Classifier.Observer observer, Optional<SimulatedConntrack> conntrack, Consumer<Packet> end) {
         return running
-                ? classifier().forward(packet, onMatch, conntrack, end)
+                ? classifier().forward(packet, observer, conntrack, end)
                 : new Verdict.Dropped(0, Verdict.Cause.NO_SWITCH, List.of());
     }
 
     private Classifier classifier() {
-        Classifier compiled = classifier.orElseGet(() -> new Classifier(flows(), tables.groups(), this::portExists));
+        Classifier compiled =
+                classifier.orElseGet(() -> new Classifier(flows(), tables.groups(), tables.clients, this::portExists));
         classifier = Optional.of(compiled);
         return compiled;
     }

@@ -20,9 +20,12 @@ public sealed interface Verdict {
             path = List.copyOf(path);
         }
 
-        /** Returns the first departure. */
+        /** Returns the first departure that is not the copy of a connection, or else the first copy. */
         public Departure first() {
-            return departures.getFirst();
+            return departures.stream()
+                    .filter(departure -> !departure.packet().isCopy())
+                    .findFirst()
+                    .orElse(departures.getFirst());
         }
     }
 
