@@ -16,6 +16,7 @@ import io.quorumlb.node.core.gossip.state.RecordVersion;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
@@ -28,6 +29,7 @@ import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.packet.VipClaim;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.simulated.log.LogSettings;
+import io.quorumlb.simulated.ovs.Packet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -183,6 +185,11 @@ final class BugInjector {
                 ? new ProposeOutcome.Committed(
                         new Outcome.Done(0, world.checks.canon.latest().revision() + 1))
                 : outcome;
+    }
+
+    /** Returns true if the copy of a connection reaches its receiver. */
+    boolean delivers(Packet copy) {
+        return planted != PlantedBug.DROPS_COPIES || copy.get(Field.NSH_SI) != CopyKind.OPEN.code();
     }
 
     /** Returns what a switch makes of a bundle. */

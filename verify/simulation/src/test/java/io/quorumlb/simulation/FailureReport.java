@@ -22,12 +22,13 @@ final class FailureReport {
         }));
         String first = line(result);
         String second = line(again);
-        return "%s%n%s%nfull transcript: verify/simulation/simulate %d --nodes %d%s%nthe last %d lines:%n%s"
+        return "%s%n%s%nfull transcript: verify/simulation/simulate %d --nodes %d%s%s%nthe last %d lines:%n%s"
                 .formatted(
                         first,
                         first.equals(second) ? result.settings() : "NOT DETERMINISTIC, the second run gave: " + second,
                         result.settings().seed(),
                         result.settings().nodes(),
+                        result.settings().kind() == WorldSettings.Kind.CONNECTIONS ? " --profile connections" : "",
                         planted == PlantedBug.NOTHING ? "" : " --planted " + planted,
                         last.size(),
                         String.join(System.lineSeparator(), last));

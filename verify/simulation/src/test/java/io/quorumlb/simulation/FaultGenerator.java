@@ -39,7 +39,7 @@ final class FaultGenerator {
                 this::lossyLinks,
                 this::freeze,
                 this::freeze,
-                this::freezeMachine,
+                () -> freezeMachine(node()),
                 this::kill,
                 this::kill,
                 this::wipe,
@@ -53,8 +53,8 @@ final class FaultGenerator {
                 () -> unreachableFrom(host(), node().id),
                 this::blindObserver,
                 this::macChange,
-                this::switchRestarts,
-                this::switchGone,
+                () -> switchRestarts(node()),
+                () -> switchGone(node()),
                 this::slowSwitch,
                 this::switchFails,
                 this::foreignFlows,
@@ -154,8 +154,7 @@ final class FaultGenerator {
     }
 
     /** Controller, switch and all. */
-    private Fault freezeMachine() {
-        SimNode node = node();
+    private static Fault freezeMachine(SimNode node) {
         return new Fault(
                 "freezes " + node.id + " and its switch",
                 () -> {
@@ -233,6 +232,27 @@ final class FaultGenerator {
         };
     }
 
+    /** Returns a fault that affects one node only. */
+    Fault ofNode(SimNode node) {
+        return switch (dice.below(10)) {
+            case 0, 1, 2 -> loses(node);
+            case 3 -> freezeMachine(node);
+            case 4, 5, 6 -> switchRestarts(node);
+            case 7 -> switchGone(node);
+            default ->
+                new Fault(
+                        "host of " + node.id + " dies",
+                        () -> {
+                            node.stop();
+                            node.ovs.stop();
+                        },
+                        () -> {
+                            node.ovs.start();
+                            node.start();
+                        });
+        };
+    }
+
     Fault dead(int dead) {
         boolean refuses = dice.percent(60);
         return host(
@@ -307,13 +327,11 @@ final class FaultGenerator {
         return Fault.once("another MAC address of host " + host, () -> world.hosts.changeMac(host));
     }
 
-    private Fault switchRestarts() {
-        SimNode node = node();
+    private static Fault switchRestarts(SimNode node) {
         return new Fault("switch of " + node.id + " restarts", node.ovs::stop, node.ovs::start);
     }
 
-    private Fault switchGone() {
-        SimNode node = node();
+    private static Fault switchGone(SimNode node) {
         return new Fault("switch of " + node.id + " cannot be reached", node.ovs::cut, node.ovs::mend);
     }
 

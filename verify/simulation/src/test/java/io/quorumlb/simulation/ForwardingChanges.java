@@ -50,7 +50,7 @@ final class ForwardingChanges {
     }
 
     /** Gives each node up to two additional source addresses. An address may move to another node. */
-    private Command otherSources(Segment segment) {
+    Command otherSources(Segment segment) {
         SortedMap<NodeId, SortedSet<IpAddress>> sources = new TreeMap<>();
         int host = 200;
         for (SimNode node : world.nodes()) {

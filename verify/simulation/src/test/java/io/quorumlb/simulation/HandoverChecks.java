@@ -17,7 +17,10 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Checks that a flow change moves no existing connection, except those of failed members. */
+/**
+ * Checks the handovers of a cluster that does not use the connection table yet, because it has nodes of an earlier
+ * release: a flow change moves no existing connection, except those of failed members.
+ */
 final class HandoverChecks {
     /** Of a handover with more generations the first are forgotten. */
     private static final int KEPT = 60;

@@ -36,7 +36,13 @@ enum Invariant {
     WRITE_APPLIED_ONCE,
     /** A packet whose slot keeps its owner goes to the same member before and after a change. */
     UNMOVED_SLOTS_KEEP_THEIR_MEMBER,
-    /** A connection that predates a planned change stays with its member. */
+    /** An established connection keeps its member and stays reachable, except for a reason in {@link Exclusions}. */
+    ESTABLISHED_CONNECTIONS_SURVIVE,
+    /** With an affinity timeout, a client's new connections reach the member of its earlier ones. */
+    CLIENTS_KEEP_THEIR_MEMBER,
+    /** Without traffic every handover ends, and the connection tables become empty. */
+    HANDOVERS_END,
+    /** Until the cluster uses the connection table, a connection that predates a planned change stays with its member. */
     OLDER_CONNECTIONS_STAY,
     /** A drained or deleted member, or a failed one in a pool that drains those, loses its connections only with its host. */
     RELEASED_ONLY_WHEN_UNREACHABLE,

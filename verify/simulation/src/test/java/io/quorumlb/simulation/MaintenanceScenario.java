@@ -9,7 +9,7 @@ import java.util.TreeSet;
 
 /** Puts a node into maintenance as the API does, restarts its host, and returns it to traffic. */
 final class MaintenanceScenario {
-    private static final Duration LEAVES = Duration.ofSeconds(3);
+    static final Duration LEAVES = Duration.ofSeconds(3);
     private static final Duration AGAIN = Duration.ofMillis(300);
 
     /** A write that nobody was told of may come so late. */

@@ -30,6 +30,7 @@ final class Nemesis {
             case BLIND_MAJORITY -> blindMajority(drawn, faults);
             case OLD_NEWS -> oldNews(drawn, faults);
             case ANYTHING -> anything(drawn, faults);
+            case CONNECTIONS -> oneNodeAtATime(drawn, faults);
             case MINORITY_LOST, WRITE_LOAD -> throw new IllegalStateException("not planned ahead");
         }
     }
@@ -40,6 +41,29 @@ final class Nemesis {
             put(Duration.ofMillis(at), drawn.any(), length());
         }
         maintenance(faults);
+    }
+
+    /** Each node fault begins after the tables have recovered from the one before. Members fail independently. */
+    private void oneNodeAtATime(FaultGenerator drawn, Duration faults) {
+        Duration at = dice.millis(2_000, 8_000);
+        while (at.compareTo(faults) < 0) {
+            SimNode node = dice.pick(world.nodes());
+            Duration length = length();
+            if (dice.percent(20)) {
+                Duration restart = dice.millis(500, 5_000);
+                length = length.plus(restart).plus(MaintenanceScenario.LEAVES);
+                put(at, work.on(node, restart), length);
+            } else {
+                put(at, drawn.ofNode(node), length);
+            }
+            at = at.plus(length).plus(Exclusions.RECOVERY).plus(dice.millis(500, 3_000));
+        }
+        for (long count = dice.between(0, faults.toSeconds() / 30); count > 0; count--) {
+            put(
+                    dice.between(Duration.ZERO, faults),
+                    drawn.dead((int) dice.between(1, world.settings.members())),
+                    length());
+        }
     }
 
     /** By dice of its own: all else of a seed stays what it was. */

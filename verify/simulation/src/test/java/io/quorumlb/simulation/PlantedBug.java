@@ -36,6 +36,8 @@ enum PlantedBug {
     TAKES_VIPS_WITHOUT_QUORUM,
     /** A node ignores handovers. */
     CONNECTIONS_GO_WITH_SLOTS,
+    /** The copy of a new connection is lost, so the peers learn of it only from the sweep. */
+    DROPS_COPIES,
     /** Every failed health check counts as a host that does not respond. */
     FAILED_CHECK_IS_DEATH,
     /** The switches release the connections that a generation keeps for a failed member. */

@@ -113,7 +113,8 @@ class PlantedBugsTest {
     }
 
     private static List<Simulation.Result> search(PlantedBug planted, long from, int count, Set<Invariant> by) {
-        return SeedRunner.run(from, count, 3, planted, _ -> {}, result -> breaks(result, by));
+        return SeedRunner.run(
+                from, count, seed -> WorldSettings.drawn(seed, 3), planted, _ -> {}, result -> breaks(result, by));
     }
 
     private static boolean breaks(Simulation.Result result, Set<Invariant> invariants) {

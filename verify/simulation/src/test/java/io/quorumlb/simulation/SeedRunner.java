@@ -9,6 +9,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /** Runs many seeds on all CPUs, one thread per run. */
@@ -16,15 +17,16 @@ final class SeedRunner {
     private SeedRunner() {}
 
     /** Returns what came of the seeds from..from+count-1; hears of each as it ends, from any thread. */
-    static List<Simulation.Result> run(long from, int count, int nodes, Consumer<Simulation.Result> ended) {
-        return run(from, count, nodes, PlantedBug.NOTHING, ended, _ -> false);
+    static List<Simulation.Result> run(
+            long from, int count, LongFunction<WorldSettings> worlds, Consumer<Simulation.Result> ended) {
+        return run(from, count, worlds, PlantedBug.NOTHING, ended, _ -> false);
     }
 
     /** Returns results in the order of the seeds, up to the first that is enough; later seeds are not begun then. */
     static List<Simulation.Result> run(
             long from,
             int count,
-            int nodes,
+            LongFunction<WorldSettings> worlds,
             PlantedBug planted,
             Consumer<Simulation.Result> ended,
             Predicate<Simulation.Result> enough) {
@@ -40,7 +42,7 @@ final class SeedRunner {
                     for (long seed = next.getAndIncrement();
                             seed < from + count && !stop.get();
                             seed = next.getAndIncrement()) {
-                        var result = Simulation.run(WorldSettings.drawn(seed, nodes), planted, Transcript.none());
+                        var result = Simulation.run(worlds.apply(seed), planted, Transcript.none());
                         mine.add(result);
                         ended.accept(result);
                         if (enough.test(result)) {

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -27,6 +28,7 @@ import java.util.function.Function;
  */
 final class SimLan {
     private static final Duration DELAY = Duration.ofMillis(1);
+    private static final Duration COPY_DELAY = Duration.ofNanos(200_000);
     private static final int HOPS_MAX = 8;
     private static final int ECHO_REQUEST = 8;
 
@@ -74,7 +76,11 @@ final class SimLan {
     }
 
     boolean answers(SimNode node, IpAddress vip) {
-        int port = SimTopology.port(world.topology.uplink());
+        return answers(node, world.topology.uplink(), vip);
+    }
+
+    boolean answers(SimNode node, String network, IpAddress vip) {
+        int port = SimTopology.port(network);
         return vip instanceof Ipv4Address target
                 && node.ovs.forwards()
                 && node.ovs.trace(Packet.arpRequest(port, SimTopology.ROUTER_MAC, world.topology.router(), target))
@@ -123,6 +129,51 @@ final class SimLan {
                     .with(Field.TCP_FLAGS, packet.get(Field.TCP_FLAGS));
         }
         return Optional.empty();
+    }
+
+    /**
+     * Sends real traffic through a node's switch, which counts and tracks it, and through the other switches to which
+     * it is passed on. Copies of the connection leave for the peers. Returns the verdict of the last switch.
+     *
+     * @param onPass receives each node that the packet enters
+     */
+    Verdict carry(SimNode first, Packet packet, Consumer<SimNode> onPass) {
+        SimNode node = first;
+        Packet next = packet;
+        for (int hop = 0; hop < HOPS_MAX; hop++) {
+            onPass.accept(node);
+            Verdict verdict = node.ovs.forward(next);
+            if (!(verdict instanceof Verdict.Sent sent)) {
+                return verdict;
+            }
+            for (Verdict.Departure departure : sent.departures()) {
+                if (departure.packet().isCopy()) {
+                    sendCopy(node, departure);
+                }
+            }
+            Verdict.Departure departure = sent.first();
+            Optional<SimNode> peer = nodeAt(departure.port(), departure.packet().destinationMac());
+            if (peer.isEmpty()) {
+                return verdict;
+            }
+            if (departure.packet().isCopy() || !connected(node.id, peer.get().id)) {
+                break;
+            }
+            node = peer.get();
+            next = arriving(departure).with(Field.TCP_FLAGS, packet.get(Field.TCP_FLAGS));
+        }
+        return new Verdict.Dropped(0, Verdict.Cause.PORT, List.of());
+    }
+
+    /** Delivers the copy of a connection to the switch with its destination address, unless the link is cut. */
+    void sendCopy(SimNode from, Verdict.Departure copy) {
+        nodeAt(copy.port(), copy.packet().destinationMac())
+                .filter(to -> connected(from.id, to.id) && world.mischief.delivers(copy.packet()))
+                .ifPresent(to -> world.scheduler.after(COPY_DELAY, () -> to.ovs.receiveCopy(arriving(copy))));
+    }
+
+    private static Packet arriving(Verdict.Departure departure) {
+        return departure.packet().with(Field.IN_PORT, departure.port());
     }
 
     /** Returns the node with the MAC address on the network that a port leads to. */

@@ -4,6 +4,8 @@ import io.quorumlb.consensus.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
 /** The delay, loss and duplication on the links between nodes. Gossip and the Raft log each have their own instance. */
@@ -51,6 +53,24 @@ final class SimNetwork {
         }
         delay = delay.compareTo(DELAY_MAX) > 0 ? DELAY_MAX : delay;
         return twice ? List.of(delay, delay.plus(dice.millis(0, 50))) : List.of(delay);
+    }
+
+    /** Returns the nodes whose links are troubled: those common to all troubled links, or else the ends of any. */
+    SortedSet<NodeId> troubledNodes(List<SimNode> nodes) {
+        SortedSet<NodeId> troubled = new TreeSet<>();
+        for (Trouble trouble : troubles) {
+            List<List<NodeId>> links = nodes.stream()
+                    .flatMap(from -> nodes.stream().map(to -> List.of(from.id, to.id)))
+                    .filter(link -> !link.getFirst().equals(link.getLast())
+                            && trouble.hits.test(link.getFirst(), link.getLast()))
+                    .toList();
+            List<NodeId> ends = links.stream().flatMap(List::stream).toList();
+            List<NodeId> common = ends.stream()
+                    .filter(node -> links.stream().allMatch(link -> link.contains(node)))
+                    .toList();
+            troubled.addAll(common.isEmpty() ? ends : common);
+        }
+        return troubled;
     }
 
     /** Returns true if nothing passes from one to the other. */

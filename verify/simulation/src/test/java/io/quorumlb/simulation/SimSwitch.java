@@ -3,7 +3,10 @@ package io.quorumlb.simulation;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.ConntrackZones;
+import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
@@ -32,6 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** A node's simulated switch, with call latency and injectable faults. */
 final class SimSwitch {
@@ -40,6 +44,7 @@ final class SimSwitch {
 
     private static final Duration NOTICE = Duration.ofMillis(1);
 
+    private static final Duration SOCKET_BUFFER_LASTS = Duration.ofSeconds(1);
     private static final int FOREIGN_TABLE = 160;
     private static final long FOREIGN_COOKIE = 0xf00dL;
     private static final Verdict NOT_REDIRECTED = new Verdict.Dropped(0, Verdict.Cause.NO_SWITCH, List.of());
@@ -64,6 +69,11 @@ final class SimSwitch {
     private SortedMap<Integer, List<Integer>> owners = new TreeMap<>();
     private SortedMap<Integer, List<Integer>> ownersRead = new TreeMap<>();
     private long troubleAt;
+    private long failedAt;
+    private long startedAt;
+    private long resumedAt;
+    private boolean altered;
+    private final List<Packet> waitingCopies = new ArrayList<>();
 
     SimSwitch(World world, SimNode node, SeededRandom dice) {
         this.world = world;
@@ -72,7 +82,9 @@ final class SimSwitch {
         this.corpus = new PacketCorpus(world, node);
         this.model = new SimulatedSwitch(
                 new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
-                world.topology.ports(node.id).values());
+                world.topology.ports(node.id).values(),
+                world::now,
+                copy -> world.lan.sendCopy(node, copy));
     }
 
     /** Reads the switch after a while; the answer comes after another. */
@@ -81,6 +93,7 @@ final class SimSwitch {
             try {
                 SwitchSnapshot snapshot = model.readBack();
                 touched = false;
+                altered = false;
                 SortedMap<Integer, List<Integer>> held = owners();
                 return () -> {
                     ownersRead = held;
@@ -130,6 +143,7 @@ final class SimSwitch {
                 }
                 return NodeEvent.SwitchChanged::new;
             } catch (DatapathException e) {
+                failedAt = world.now();
                 return () -> new NodeEvent.ChangeUnconfirmed(e.getMessage());
             }
         });
@@ -197,6 +211,14 @@ final class SimSwitch {
         return ownersRead;
     }
 
+    /** Returns the entries of the connection table, including those for replies. */
+    List<StoredEntry> entries() {
+        var zones = new ConntrackZones.ByPoolId();
+        return Stream.concat(zones.table(DatapathType.NETDEV).stream(), Stream.of(zones.replies()))
+                .flatMap(zone -> model.conntrack().entries(zone).stream())
+                .toList();
+    }
+
     List<Flow> flows() {
         return model.flows();
     }
@@ -220,6 +242,26 @@ final class SimSwitch {
         }
     }
 
+    /** Sends a packet of real traffic through the flows. */
+    Verdict forward(Packet packet) {
+        return forwards() && reaches(packet) ? model.forward(packet) : NOT_REDIRECTED;
+    }
+
+    /** Receives the copy of a connection. A paused switch keeps it only if it resumes soon. */
+    void receiveCopy(Packet copy) {
+        if (freezes == 0) {
+            var _ = model.forward(copy);
+        } else {
+            waitingCopies.add(copy);
+            world.scheduler.after(SOCKET_BUFFER_LASTS, () -> waitingCopies.remove(copy));
+        }
+    }
+
+    /** Returns true if the controller answers the dropped packet with a reset or an ICMP error. */
+    boolean rejects(Verdict verdict) {
+        return verdict.path().stream().anyMatch(model::sendsToController);
+    }
+
     /** On a shared link the switch receives only the frames that the host's tc filters redirect. */
     private boolean reaches(Packet packet) {
         return !world.settings.network().flat()
@@ -240,6 +282,25 @@ final class SimSwitch {
     /** Returns true if the switch is neither stopped nor frozen. */
     boolean forwards() {
         return stops == 0 && freezes == 0;
+    }
+
+    boolean hasForwardedFor(Duration time) {
+        return forwards() && world.now() - resumedAt >= time.toNanos();
+    }
+
+    /** Returns true if the switch is stopped or has started within the time. */
+    boolean wasStoppedWithin(Duration time) {
+        return stops > 0 || world.now() - startedAt <= time.toNanos();
+    }
+
+    /** Returns true if the switch had a fault or failed a change within the time. */
+    boolean wasTroubledWithin(Duration time) {
+        return soundFor().compareTo(time) <= 0 || world.now() - failedAt <= time.toNanos();
+    }
+
+    /** Returns true if another program has changed our flows since the controller last read them all. */
+    boolean isAltered() {
+        return altered;
     }
 
     /** Returns the rates of the meters on a packet's path. */
@@ -328,6 +389,8 @@ final class SimSwitch {
     void start() {
         trouble();
         stops--;
+        startedAt = world.now();
+        resumedAt = world.now();
         touched = true;
         if (stops == 0) {
             model.start();
@@ -341,6 +404,10 @@ final class SimSwitch {
     void thaw() {
         trouble();
         freezes--;
+        resumedAt = world.now();
+        List<Packet> copies = List.copyOf(waitingCopies);
+        waitingCopies.clear();
+        copies.forEach(this::receiveCopy);
     }
 
     void slow(Duration most) {
@@ -380,6 +447,7 @@ final class SimSwitch {
     /** Somebody deletes or bends some of our flows, under our cookie. */
     void alter(int count) {
         trouble();
+        altered = true;
         touched = true;
         List<Flow> own = model.flows().stream()
                 .filter(flow -> (flow.cookie() & Cookie.OWNER_MASK) == Cookie.OWNER)

@@ -213,12 +213,7 @@ final class SimTopology {
     List<Command> configuration() {
         List<Command> commands = new ArrayList<>();
         segments.forEach(name -> commands.add(new Command.CreateSegment(segment(name))));
-        commands.add(new Command.CreatePool(
-                Pool.withDefaults(0, POOL, settings.algorithm(), settings.slots(), settings.monitor())
-                        .withGuards(settings.guards())
-                        .withMinEligible(settings.minEligible())
-                        .withOnFailure(settings.onFailure())
-                        .withForwarding(plan.modes().getFirst())));
+        commands.add(new Command.CreatePool(pool(POOL)));
         for (int host = 1; host <= settings.members(); host++) {
             commands.add(createMember(host, 1));
         }
@@ -228,9 +223,26 @@ final class SimTopology {
         return commands;
     }
 
+    Pool pool(String name) {
+        return Pool.withDefaults(0, name, settings.algorithm(), settings.slots(), settings.monitor())
+                .withGuards(settings.guards())
+                .withMinEligible(settings.minEligible())
+                .withOnFailure(settings.onFailure())
+                .withForwarding(plan.modes().getFirst());
+    }
+
     Command createMember(int host, int weight) {
+        return createMember(POOL, host, weight);
+    }
+
+    Command createMember(String pool, int host, int weight) {
         return new Command.CreateMember(
-                POOL, segmentOf(host), new Member(0, 0, 0, hostName(host), key(host), weight, AdminState.ENABLED));
+                pool, segmentOf(host), new Member(0, 0, 0, hostName(host), key(host), weight, AdminState.ENABLED));
+    }
+
+    /** Returns a host's default gateway. The hosts are spread over the nodes' gateways. */
+    Ipv4Address gatewayOf(int host) {
+        return address(segmentOf(host), 249 - host % settings.nodes());
     }
 
     private Segment segment(String name) {

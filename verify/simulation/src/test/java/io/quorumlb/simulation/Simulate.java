@@ -20,6 +20,7 @@ final class Simulate {
     private final SortedMap<String, String> options = new TreeMap<>();
 
     private final SortedMap<String, Integer> saidIn = new TreeMap<>();
+    private final SortedMap<String, Integer> connections = new TreeMap<>();
     private long generations;
     private long acknowledged;
     private long longestConvergence;
@@ -49,7 +50,7 @@ final class Simulate {
             System.err.println("invalid arguments: " + e.getMessage());
         }
         System.err.println(
-                "usage: simulate SEED [--nodes N] [--planted FAULT] [--clients api] | --seeds COUNT [--from SEED] [--nodes N] [--planted FAULT]");
+                "usage: simulate (SEED [--clients api] | --seeds COUNT [--from SEED]) [--nodes N] [--profile connections] [--planted FAULT]");
         return 64;
     }
 
@@ -69,8 +70,16 @@ final class Simulate {
         };
     }
 
+    private WorldSettings settings(long seed, int nodes) {
+        return switch (options.getOrDefault("--profile", "any")) {
+            case "any" -> WorldSettings.drawn(seed, nodes);
+            case "connections" -> WorldSettings.withConnections(seed, nodes);
+            default -> throw new IllegalArgumentException("--profile must be any or connections");
+        };
+    }
+
     private int one() {
-        var settings = WorldSettings.drawn(number("seed", 1), (int) number("--nodes", 3));
+        var settings = settings(number("seed", 1), (int) number("--nodes", 3));
         var result = Simulation.run(settings, planted(), Transcript.to(out::println), clients());
         out.println(FailureReport.line(result));
         return result.violation().isPresent() ? 1 : 0;
@@ -89,6 +98,7 @@ final class Simulate {
         }
         failed.stream().limit(TRANSCRIPTS_MAX).forEach(result -> out.println(FailureReport.text(result, planted())));
         out.println("runs in which each event was logged: " + saidIn);
+        out.println("connections: " + connections);
         out.printf(
                 Locale.ROOT,
                 "%d generations, %d acknowledged writes, longest convergence %d ms%n",
@@ -101,7 +111,8 @@ final class Simulate {
 
     private List<Simulation.Result> part(long from, int count, int nodes) {
         var progress = new Progress(count, nodes);
-        return SeedRunner.run(from, count, nodes, planted(), progress::ended, _ -> false).stream()
+        return SeedRunner.run(from, count, seed -> settings(seed, nodes), planted(), progress::ended, _ -> false)
+                .stream()
                 .filter(result -> result.violation().isPresent())
                 .toList();
     }
@@ -127,6 +138,7 @@ final class Simulate {
             events += result.events();
             virtualSeconds += result.time().toMillis() / 1000.0;
             result.said().keySet().forEach(code -> saidIn.merge(code, 1, Integer::sum));
+            result.connections().forEach((outcome, number) -> connections.merge(outcome, number, Integer::sum));
             generations += result.generations();
             acknowledged += result.acknowledged();
             longestConvergence =

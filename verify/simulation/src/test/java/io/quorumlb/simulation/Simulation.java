@@ -16,6 +16,8 @@ final class Simulation {
     private static final Duration SETUP_MAX = Duration.ofSeconds(30);
     private static final Duration STAYS = Duration.ofMillis(1500);
     private static final Duration LOOKS_EVERY = Duration.ofMillis(100);
+    private static final int CONNECTIONS_FEW = 30;
+    private static final int CONNECTIONS_MANY = 200;
 
     /**
      * What came of a seed.
@@ -28,6 +30,7 @@ final class Simulation {
      * @param generations committed
      * @param acknowledged writes
      * @param said how often each kind of event was told to operators, by its code
+     * @param connections the number of connections by outcome, see {@link ConnectionTraffic}
      */
     record Result(
             WorldSettings settings,
@@ -37,7 +40,8 @@ final class Simulation {
             Duration convergence,
             long generations,
             int acknowledged,
-            SortedMap<String, Integer> said) {}
+            SortedMap<String, Integer> said,
+            SortedMap<String, Integer> connections) {}
 
     /** By then every switch has what a write has changed. */
     private static final Duration VIP_CHANGES = Duration.ofSeconds(5);
@@ -47,6 +51,7 @@ final class Simulation {
     private final Operators operators;
     private final Nemesis nemesis;
     private final VipOwnershipScenario ownership;
+    private final ConnectionTraffic traffic;
     private Duration convergence = Duration.ZERO;
 
     private Simulation(WorldSettings settings, PlantedBug planted, Transcript transcript) {
@@ -55,6 +60,7 @@ final class Simulation {
         this.operators = new Operators(world, dice.fork("operators"));
         this.nemesis = new Nemesis(world, dice.fork("nemesis"), new MaintenanceScenario(world, operators));
         this.ownership = new VipOwnershipScenario(world, operators);
+        this.traffic = new ConnectionTraffic(world);
     }
 
     static Result run(WorldSettings settings, PlantedBug planted, Transcript transcript) {
@@ -82,7 +88,8 @@ final class Simulation {
                         .mapToLong(history -> history.getLast().number())
                         .sum(),
                 simulation.operators.acknowledged(),
-                world.said());
+                world.said(),
+                simulation.traffic.counts());
     }
 
     private void run(Clients clients) {
@@ -94,6 +101,10 @@ final class Simulation {
         convergeWithin(SETUP_MAX);
         world.checks.setUp();
         watchService();
+        if (world.settings.kind() == WorldSettings.Kind.CONNECTIONS) {
+            carryConnections();
+            return;
+        }
         if (world.settings.kind() == WorldSettings.Kind.MINORITY_LOST) {
             loseMinority();
         } else if (world.settings.kind() == WorldSettings.Kind.WRITE_LOAD) {
@@ -108,7 +119,36 @@ final class Simulation {
         if (ownership.partition()) {
             var _ = convergeForGood(ConvergenceBound.of(world.settings));
         }
+        traffic.finish();
         moveVip();
+    }
+
+    private void carryConnections() {
+        var scenario = new ConnectionScenario(world, operators);
+        configureAndConverge(scenario.configuration());
+        traffic.start(CONNECTIONS_MANY);
+        scenario.startChanges();
+        ownership.planMoves(world.settings.faults());
+        nemesis.plan(world.settings.faults());
+        world.run(world.settings.faults());
+        nemesis.healAll();
+        configureAndConverge(scenario.stopChanges());
+        traffic.finish();
+        configureAndConverge(scenario.quiesce());
+        scenario.requireCleanUp();
+    }
+
+    private void configureAndConverge(List<Command> commands) {
+        Queue<Command> left = new ArrayDeque<>(commands);
+        configure(left);
+        long end = world.now() + SETUP_MAX.toNanos();
+        while (!left.isEmpty()) {
+            if (world.now() > end) {
+                throw new InvariantViolation(Invariant.CONVERGES_WITHIN_BOUND, "not accepted: " + left.peek());
+            }
+            world.run(LOOKS_EVERY);
+        }
+        convergence = convergeForGood(ConvergenceBound.of(world.settings));
     }
 
     private void moveVip() {
@@ -164,6 +204,11 @@ final class Simulation {
         Runnable stopClients = () -> {};
         if (world.settings.kind() == WorldSettings.Kind.ANYTHING) {
             stopClients = clients.start(world, operators);
+            // Other clients may change the service beyond recognition, and an earlier release has no connection table.
+            if (clients.equals(Clients.NONE)
+                    && world.checks.canon.latest().connectionTag().isPresent()) {
+                traffic.start(CONNECTIONS_FEW);
+            }
             operators.work();
             ownership.planMoves(world.settings.faults());
         } else {

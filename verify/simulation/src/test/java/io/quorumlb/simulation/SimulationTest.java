@@ -91,7 +91,7 @@ class SimulationTest {
 
     private static void holds(int nodes, long from, int count, Consumer<Simulation.Result> ended) {
         long start = System.nanoTime();
-        List<Simulation.Result> results = SeedRunner.run(from, count, nodes, ended);
+        List<Simulation.Result> results = SeedRunner.run(from, count, seed -> WorldSettings.drawn(seed, nodes), ended);
         List<Simulation.Result> failed = results.stream()
                 .filter(result -> result.violation().isPresent())
                 .toList();

@@ -104,7 +104,9 @@ final class SwitchChecks {
         return new Change(
                 node.ovs.owners(),
                 fates,
-                fates.stream().map(node.ovs.corpus::establish).toList(),
+                canon.latest().connectionTag().isEmpty()
+                        ? fates.stream().map(node.ovs.corpus::establish).toList()
+                        : List.of(),
                 HandoverChecks.generations(node.ovs.flows()));
     }
 
@@ -162,7 +164,9 @@ final class SwitchChecks {
         });
         if (!touched) {
             before.fates().forEach(fate -> requireUnmoved(node, before, fate));
-            new HandoverChecks(canon, node).requireThatTheyStay(before);
+            if (canon.latest().connectionTag().isEmpty()) {
+                new HandoverChecks(canon, node).requireThatTheyStay(before);
+            }
         }
     }
 

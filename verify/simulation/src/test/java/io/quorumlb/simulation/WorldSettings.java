@@ -95,7 +95,9 @@ record WorldSettings(
         /** As many nodes as the cluster can do without are lost; the others go on, and see a member die. */
         MINORITY_LOST,
         /** Nothing but steady writes to a slow log, while a member dies and recovers. */
-        WRITE_LOAD
+        WRITE_LOAD,
+        /** Connections through all planned changes, with one node fault at a time: see {@link ConnectionScenario}. */
+        CONNECTIONS
     }
 
     static WorldSettings drawn(long seed, int nodes) {
@@ -107,17 +109,7 @@ record WorldSettings(
         Kind kind = usual == Kind.ANYTHING && load.percent(5) ? Kind.WRITE_LOAD : usual;
         var interval = Duration.ofMillis(kind == Kind.OLD_NEWS ? 200 : dice.pick(List.of(200, 300, 500, 1000)));
         var timeout = interval.dividedBy(dice.pick(List.of(1, 2, 2)));
-        var monitor = new HealthMonitor(
-                new MonitorCheck.Http(
-                        new HttpProbeRequest(HttpMethod.GET, "/health", HttpHeaders.NONE),
-                        ExpectedHttpResponse.SUCCESS,
-                        Optional.empty()),
-                OptionalInt.empty(),
-                interval,
-                timeout,
-                (int) dice.between(1, 3),
-                (int) dice.between(1, 3),
-                HealthMonitor.fastIntervalDefault(interval));
+        HealthMonitor monitor = monitor(interval, timeout, (int) dice.between(1, 3), (int) dice.between(1, 3));
         int old = kind == Kind.ANYTHING && versions.percent(30) ? (int) versions.between(1, nodes) : 0;
         return new WorldSettings(
                 seed,
@@ -189,6 +181,46 @@ record WorldSettings(
                 featureLevel,
                 target,
                 NetworkPlan.DEDICATED_NAT);
+    }
+
+    /** Returns a world of kind {@link Kind#CONNECTIONS}. Every tenth seed lasts longer than five minutes. */
+    static WorldSettings withConnections(long seed, int nodes) {
+        WorldSettings usual = drawn(seed, nodes);
+        var dice = new SeededRandom(seed).fork("connection settings");
+        NetworkPlan network = dice.percent(20) ? NetworkPlan.DEDICATED_NAT : NetworkPlan.drawnWithModes(dice);
+        return new WorldSettings(
+                seed,
+                nodes,
+                usual.members,
+                usual.algorithm,
+                usual.slots,
+                monitor(Duration.ofSeconds(1), Duration.ofMillis(500), 2, 2),
+                guards(Kind.CONNECTIONS, dice),
+                Duration.ofMillis(90),
+                usual.electionMin,
+                usual.electionMax,
+                seed % 10 == 0 ? Duration.ofSeconds(380) : dice.millis(50_000, 80_000),
+                Kind.CONNECTIONS,
+                usual.whenEmpty,
+                1,
+                0,
+                usual.oldLevel,
+                usual.load,
+                network);
+    }
+
+    private static HealthMonitor monitor(Duration interval, Duration timeout, int rise, int fall) {
+        return new HealthMonitor(
+                new MonitorCheck.Http(
+                        new HttpProbeRequest(HttpMethod.GET, "/health", HttpHeaders.NONE),
+                        ExpectedHttpResponse.SUCCESS,
+                        Optional.empty()),
+                OptionalInt.empty(),
+                interval,
+                timeout,
+                rise,
+                fall,
+                HealthMonitor.fastIntervalDefault(interval));
     }
 
     private static PoolGuards.Flapping flapping(int limit, Duration halfLife) {

@@ -1,0 +1,101 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.net.Ipv4Address;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Checks that a client's new connections reach the member of its earlier ones while its pool has an affinity timeout. */
+final class AffinityChecks {
+    private static final long COPY_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** A client's member since its first established connection, and the time of its last packet. */
+    private record Binding(int host, long since, long lastPacketAt) {}
+
+    private final World world;
+    private final ConnectionTraffic traffic;
+    private final Map<Ipv4Address, Binding> bindings = new HashMap<>();
+    /** When a client last used a second member, or a node that was cut off. Its member is unknown for a while. */
+    private final Map<Ipv4Address, Long> ambiguousAt = new HashMap<>();
+
+    AffinityChecks(World world, ConnectionTraffic traffic) {
+        this.world = world;
+        this.traffic = traffic;
+    }
+
+    void onEstablished(ClientConnection connection) {
+        Optional<Long> timeout = timeoutNanos();
+        if (timeout.isEmpty()) {
+            return;
+        }
+        Ipv4Address client = connection.tuple.client();
+        int host = connection.socket().orElseThrow().host();
+        bindings.putIfAbsent(client, new Binding(host, world.now(), world.now()));
+    }
+
+    /**
+     * Records a packet that has reached its member.
+     *
+     * @param first true for the first packet of a connection
+     */
+    void onRequest(ClientConnection connection, boolean first) {
+        Ipv4Address client = connection.tuple.client();
+        Binding binding = bindings.remove(client);
+        long timeout = timeoutNanos().orElse(0L);
+        int host = connection.socket().orElseThrow().host();
+        if (connection.passedCutOffNode() || timeout == 0) {
+            ambiguousAt.put(client, world.now());
+        }
+        if (binding == null || world.now() - binding.lastPacketAt > timeout * 9 / 10) {
+            return;
+        }
+        boolean covered = first
+                && world.now() - binding.since > COPY_NANOS
+                && ambiguousAt.getOrDefault(client, Long.MIN_VALUE) < binding.since - 2 * timeout
+                && isPresent(binding.host)
+                && traffic.exclusions
+                        .find(binding.since, binding.host, client, true)
+                        .isEmpty();
+        if (covered && host != binding.host) {
+            throw new InvariantViolation(
+                    Invariant.CLIENTS_KEEP_THEIR_MEMBER,
+                    "%s reaches %s at %d ms, but the client has used %s from %d to %d ms; last packets: %s"
+                            .formatted(
+                                    connection.tuple,
+                                    SimTopology.hostName(host),
+                                    world.now() / 1_000_000,
+                                    SimTopology.hostName(binding.host),
+                                    binding.since / 1_000_000,
+                                    binding.lastPacketAt / 1_000_000,
+                                    connection.history()));
+        }
+        if (covered) {
+            traffic.count(ConnectionTraffic.AFFINITY);
+        }
+        if (host == binding.host) {
+            bindings.put(client, new Binding(host, binding.since, world.now()));
+        } else {
+            ambiguousAt.put(client, world.now());
+        }
+    }
+
+    private boolean isPresent(int host) {
+        ClusterState state = world.checks.canon.latest();
+        return state.model().presentMembersOf(pool(state).id()).stream()
+                .anyMatch(member -> member.key().equals(world.topology.key(host)));
+    }
+
+    /** Returns the pool's affinity timeout; empty if it has none, or while it is empty. */
+    private Optional<Long> timeoutNanos() {
+        ClusterState state = world.checks.canon.latest();
+        Pool pool = pool(state);
+        return pool.affinityTimeout().filter(_ -> !state.empty(pool.id())).map(Duration::toNanos);
+    }
+
+    private static Pool pool(ClusterState state) {
+        return state.model().pool(SimTopology.POOL).orElseThrow();
+    }
+}

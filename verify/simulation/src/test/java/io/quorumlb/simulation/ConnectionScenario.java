@@ -1,0 +1,131 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.consensus.field.PoolFields;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.net.Traffic;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A service with two pools and up to three listeners, whose connections pass through random planned changes and one
+ * node fault at a time. At the end the handovers must finish and leave no entries.
+ */
+final class ConnectionScenario {
+    static final String SPARE = "spare";
+
+    private static final String UDP_LISTENER = "web-udp";
+    private static final String SECOND_LISTENER = "web-second";
+    private static final Duration IDLE_TIMEOUT_MIN = Duration.ofSeconds(10);
+
+    /** The idle timeout, the longest timeout of a closed or UDP entry, and a margin for reports and sweeps. */
+    private static final Duration CLEAN_UP_MAX = Duration.ofMinutes(2);
+
+    private final World world;
+    private final Operators operators;
+    private final SeededRandom dice;
+    private final PlannedChanges changes;
+    private boolean changing = true;
+
+    ConnectionScenario(World world, Operators operators) {
+        this.world = world;
+        this.operators = operators;
+        this.dice = new SeededRandom(world.settings.seed()).fork("connection scenario");
+        this.changes = new PlannedChanges(world, dice.fork("changes"));
+    }
+
+    /** Returns the commands that extend the basic configuration. */
+    List<Command> configuration() {
+        SimTopology topology = world.topology;
+        List<Command> commands = new ArrayList<>(List.of(new Command.CreatePool(topology.pool(SPARE))));
+        for (int host = WorldSettings.HOSTS_MAX - 1; host <= WorldSettings.HOSTS_MAX; host++) {
+            commands.add(topology.createMember(SPARE, host, 1));
+        }
+        // A short timeout lets handovers end during the run.
+        commands.addAll(setIdleTimeouts(world.settings.faults().dividedBy(dice.pick(List.of(1, 1, 4)))));
+        if (dice.percent(20)) {
+            commands.add(new Command.UpdatePool(
+                    SimTopology.POOL, PoolFields.AFFINITY_TIMEOUT.to(Optional.of(Duration.ofSeconds(20)))));
+        }
+        if (dice.percent(60)) {
+            commands.add(new Command.CreateListener(
+                    SimTopology.POOL,
+                    topology.listener(UDP_LISTENER, topology.vip())
+                            .withTraffic(Traffic.port(Protocol.UDP, topology.vipPort()))));
+        }
+        if (dice.percent(40)) {
+            commands.add(
+                    new Command.CreateListener(SimTopology.POOL, topology.listener(SECOND_LISTENER, topology.vip(1))));
+        }
+        return commands;
+    }
+
+    private static List<Command> setIdleTimeouts(Duration tcp) {
+        Duration whole = Duration.ofSeconds(Math.max(tcp.toSeconds(), IDLE_TIMEOUT_MIN.toSeconds()));
+        return Stream.of(SimTopology.POOL, SPARE)
+                .<Command>flatMap(pool -> Stream.of(
+                        new Command.UpdatePool(pool, PoolFields.TCP_IDLE_TIMEOUT.to(whole)),
+                        new Command.UpdatePool(pool, PoolFields.UDP_IDLE_TIMEOUT.to(IDLE_TIMEOUT_MIN))))
+                .toList();
+    }
+
+    /** Writes changes, in bursts and with quiet periods, until {@link #stopChanges}. */
+    void startChanges() {
+        Duration quiet = world.settings.faults().dividedBy(dice.percent(85) ? 15 : 3);
+        world.scheduler.after(dice.between(Duration.ofMillis(50), quiet), () -> {
+            if (changing) {
+                SimNode node = dice.pick(world.nodes());
+                if (node.acting()) {
+                    operators.write(node, changes.next(), _ -> {});
+                }
+                operators.overrideWhatIsHeld();
+                startChanges();
+            }
+        });
+    }
+
+    /** Stops the changes, and returns a last one that restores the first listener for the convergence check. */
+    List<Command> stopChanges() {
+        changing = false;
+        return List.of(new Command.SetListener(
+                SimTopology.POOL,
+                world.topology
+                        .listener(SimTopology.LISTENER, world.topology.vip())
+                        .withWhenEmpty(world.settings.whenEmpty())));
+    }
+
+    /** Returns the commands after which nothing is tracked for long. */
+    List<Command> quiesce() {
+        List<Command> commands = new ArrayList<>(setIdleTimeouts(IDLE_TIMEOUT_MIN));
+        commands.add(new Command.UpdatePool(SimTopology.POOL, PoolFields.AFFINITY_TIMEOUT.to(Optional.empty())));
+        world.checks.canon.latest().model().listeners().values().stream()
+                .map(Listener::name)
+                .filter(name -> !name.equals(SimTopology.LISTENER))
+                .forEach(name -> commands.add(new Command.DeleteListener(name)));
+        return commands;
+    }
+
+    /** Runs the world without traffic until no handover and no entry is left. */
+    void requireCleanUp() {
+        long end = world.now() + CLEAN_UP_MAX.toNanos();
+        for (Optional<String> left = leftOver(); left.isPresent(); left = leftOver()) {
+            if (world.now() > end) {
+                throw new InvariantViolation(
+                        Invariant.HANDOVERS_END,
+                        "%d s after the last packet %s".formatted(CLEAN_UP_MAX.toSeconds(), left.get()));
+            }
+            world.run(Duration.ofSeconds(1));
+        }
+    }
+
+    private Optional<String> leftOver() {
+        return world.nodes().stream()
+                .flatMap(
+                        node -> node.ovs.entries().stream().map(entry -> "%s still holds %s".formatted(node.id, entry)))
+                .findFirst();
+    }
+}

@@ -1,0 +1,265 @@
+package io.quorumlb.simulation;
+
+import static io.quorumlb.simulation.ClientConnection.ACK;
+import static io.quorumlb.simulation.ClientConnection.FIN;
+import static io.quorumlb.simulation.ClientConnection.RST;
+import static io.quorumlb.simulation.ClientConnection.SYN;
+
+import io.quorumlb.simulation.ClientConnection.Fate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Plays one connection from its SYN to its end, and checks {@link Invariant#ESTABLISHED_CONNECTIONS_SURVIVE} for it. */
+final class ConnectionScript {
+    /** A connection counts as established once its copy has had this time to arrive. */
+    private static final Duration COPY_TIME = Duration.ofSeconds(1);
+
+    private static final Duration RETRANSMISSION = Duration.ofSeconds(1);
+    private static final Duration MEMBER_DELAY = Duration.ofNanos(500_000);
+    private static final int SYN_ATTEMPTS = 4;
+
+    /** The number of consecutive retransmissions that running switches may drop. */
+    private static final int DROPS_MAX = 30;
+
+    private static final long NOT_YET = Long.MAX_VALUE / 2;
+
+    private final World world;
+    private final ConnectionTraffic traffic;
+    private final ClientConnection connection;
+    private final Habit habit;
+    private final SeededRandom dice;
+    /** True if each packet takes a random route, as with per-packet load balancing or frequent rehashing. */
+    private final boolean wanders;
+
+    private final int flowHash;
+    private final long openedAt;
+    private final long endsAt;
+    private long establishedAt = NOT_YET;
+    private long deliveredAt;
+    private boolean exceededIdleTimeout;
+    private boolean outlivedItsSlot;
+    private int drops;
+    private boolean over;
+
+    ConnectionScript(
+            World world,
+            ConnectionTraffic traffic,
+            ClientConnection.Tuple tuple,
+            Habit habit,
+            Duration lifetime,
+            SeededRandom dice) {
+        this.world = world;
+        this.traffic = traffic;
+        this.connection = new ClientConnection(world, traffic.exclusions, tuple);
+        this.habit = habit;
+        this.dice = dice;
+        this.wanders = dice.percent(40);
+        this.flowHash = dice.below(Integer.MAX_VALUE);
+        this.openedAt = world.now();
+        this.deliveredAt = openedAt;
+        this.endsAt = openedAt + lifetime.toNanos();
+    }
+
+    void open() {
+        sendFirst(1);
+    }
+
+    private void sendFirst(int attempt) {
+        Runnable retransmit = () -> {
+            if (attempt < SYN_ATTEMPTS) {
+                after(RETRANSMISSION, () -> sendFirst(attempt + 1));
+            } else {
+                end(ConnectionTraffic.NOT_ESTABLISHED);
+            }
+        };
+        if (!(request(habit == Habit.DATAGRAMS ? ACK : SYN) instanceof Fate.Delivered)) {
+            retransmit.run();
+            return;
+        }
+        after(MEMBER_DELAY, () -> {
+            // The network loses some SYN-ACKs.
+            if (connection.reply(SYN | ACK) instanceof Fate.Delivered && dice.percent(92)) {
+                after(dice.millis(1, 100), this::completeHandshake);
+            } else {
+                retransmit.run();
+            }
+        });
+    }
+
+    private void completeHandshake() {
+        if (!(request(ACK) instanceof Fate.Delivered)) {
+            end(ConnectionTraffic.NOT_ESTABLISHED);
+            return;
+        }
+        establishedAt = world.now() + COPY_TIME.toNanos();
+        traffic.affinity.onEstablished(connection);
+        after(dice.millis(1, 50), () -> exchange(habit == Habit.HALF_CLOSED ? FIN | ACK : ACK));
+    }
+
+    /** Sends one packet in each direction, and plans the next step. */
+    private void exchange(int flags) {
+        boolean serverFirst = habit == Habit.SERVER_PUSH || (habit == Habit.HALF_CLOSED && flags == ACK);
+        Fate fate = serverFirst ? connection.reply(ACK) : request(flags);
+        if (fate instanceof Fate.Delivered) {
+            fate = serverFirst ? request(flags) : connection.reply(ACK);
+        }
+        drops += fate instanceof Fate.Dropped ? 1 : 0;
+        switch (fate) {
+            case Fate.Delivered _ -> {
+                drops = 0;
+                if (world.now() >= endsAt) {
+                    close();
+                } else {
+                    after(pause(), () -> exchange(ACK));
+                }
+            }
+            case Fate.Misdelivered(String how) -> broken(how);
+            case Fate.Dropped _ when drops >= DROPS_MAX -> broken("the switches drop all retransmissions");
+            case Fate.Dropped _, Fate.NoRoute _ -> after(RETRANSMISSION, () -> exchange(flags));
+        }
+    }
+
+    private Duration pause() {
+        Duration longest = traffic.idleTimeout(connection.tuple).multipliedBy(9).dividedBy(10);
+        return switch (habit) {
+            case SHORT -> dice.millis(10, 1_500);
+            case BUSY -> dice.millis(300, 2_500);
+            case IDLE -> dice.between(longest.dividedBy(dice.percent(50) ? 10 : 1), longest);
+            case SERVER_PUSH, HALF_CLOSED -> dice.millis(1_000, 8_000);
+            case DATAGRAMS -> dice.millis(300, 4_000);
+        };
+    }
+
+    private Fate request(int flags) {
+        var routes = new SimRoutes(world);
+        if (wanders && world.now() >= establishedAt) {
+            List<SimNode> nodes = routes.towards(connection.tuple.vip());
+            return nodes.isEmpty() ? new Fate.NoRoute() : request(dice.pick(nodes), flags);
+        }
+        return routes.towards(connection.tuple.vip(), flowHash)
+                .map(node -> request(node, flags))
+                .orElseGet(Fate.NoRoute::new);
+    }
+
+    private Fate request(SimNode node, int flags) {
+        exceededIdleTimeout |= world.now() - deliveredAt
+                > traffic.idleTimeout(connection.tuple).toNanos();
+        boolean first = connection.socket().isEmpty();
+        Fate fate = connection.request(node, flags);
+        if (fate instanceof Fate.Delivered) {
+            if (world.now() >= establishedAt && !outlivedItsSlot && dice.percent(habit == Habit.IDLE ? 100 : 25)) {
+                outlivedItsSlot = connection.hasOutlivedItsSlot(node);
+            }
+            deliveredAt = world.now();
+            traffic.affinity.onRequest(connection, first);
+        }
+        return fate;
+    }
+
+    /** Ends the connection in one of the usual ways. Its last packets are checked too, but not retransmitted. */
+    private void close() {
+        int ending = habit == Habit.DATAGRAMS ? 0 : dice.below(10);
+        Fate last = switch (ending) {
+            // The client vanishes.
+            case 0 -> new Fate.Delivered();
+            case 1 -> request(RST | ACK);
+            case 2 -> connection.reply(RST | ACK);
+            case 3, 4, 5 ->
+                connection.reply(FIN | ACK) instanceof Fate.Delivered ? closeByClient() : new Fate.Dropped();
+            default -> {
+                Fate fate = closeByClient();
+                yield fate instanceof Fate.Delivered && connection.reply(FIN | ACK) instanceof Fate.Delivered
+                        ? request(ACK)
+                        : fate;
+            }
+        };
+        if (last instanceof Fate.Misdelivered(String how)) {
+            broken(how);
+            return;
+        }
+        endIntact();
+        if (ending != 0) {
+            traffic.onPortFree(connection.tuple);
+        }
+    }
+
+    private Fate closeByClient() {
+        return request(habit == Habit.HALF_CLOSED ? ACK : FIN | ACK);
+    }
+
+    /** Requires a round trip through every node that attracts the VIP, and closes. The cluster must have converged. */
+    void finish() {
+        if (over || world.now() < establishedAt) {
+            end(ConnectionTraffic.NOT_ESTABLISHED);
+            return;
+        }
+        for (SimNode node : new SimRoutes(world).towards(connection.tuple.vip())) {
+            Fate fate = request(node, ACK);
+            fate = fate instanceof Fate.Delivered ? connection.reply(ACK) : fate;
+            if (!(fate instanceof Fate.Delivered)) {
+                broken("in a converged cluster: " + fate);
+                return;
+            }
+        }
+        close();
+    }
+
+    private Optional<Exclusions.Reason> exclusion() {
+        ClientConnection.Socket socket = connection.socket().orElseThrow();
+        return traffic.exclusions
+                .find(openedAt, socket.host(), socket.peer(), habit == Habit.DATAGRAMS)
+                .or(() -> Optional.of(Exclusions.Reason.IDLE_TIMEOUT).filter(_ -> exceededIdleTimeout))
+                .or(() -> Optional.of(Exclusions.Reason.NODE_CUT_OFF).filter(_ -> connection.passedCutOffNode()));
+    }
+
+    private void endIntact() {
+        Optional<Exclusions.Reason> exclusion = exclusion();
+        if (exclusion.isEmpty() && outlivedItsSlot) {
+            traffic.count(ConnectionTraffic.OUTLIVED_SLOT);
+        }
+        end(exclusion.map(ConnectionTraffic::excused).orElse(ConnectionTraffic.CHECKED));
+    }
+
+    private void broken(String how) {
+        if (world.now() < establishedAt) {
+            end(ConnectionTraffic.NOT_ESTABLISHED);
+            return;
+        }
+        traffic.exclusions.refresh();
+        Exclusions.Reason reason = exclusion()
+                .or(() -> Optional.of(Exclusions.Reason.NODE_CUT_OFF)
+                        .filter(_ -> connection
+                                .lastNode()
+                                .filter(traffic.exclusions::isCutOff)
+                                .isPresent()))
+                .orElseThrow(() -> new InvariantViolation(
+                        Invariant.ESTABLISHED_CONNECTIONS_SURVIVE,
+                        "%s connection %s to %s, opened at %d ms, breaks at %d ms: %s; last packets: %s"
+                                .formatted(
+                                        habit,
+                                        connection.tuple,
+                                        connection.socket().orElseThrow(),
+                                        openedAt / 1_000_000,
+                                        world.now() / 1_000_000,
+                                        how,
+                                        connection.history())));
+        traffic.count(ConnectionTraffic.EXCUSED_AND_BROKEN);
+        end(ConnectionTraffic.excused(reason));
+    }
+
+    private void end(String outcome) {
+        if (!over) {
+            over = true;
+            traffic.count(outcome);
+        }
+    }
+
+    private void after(Duration delay, Runnable step) {
+        world.scheduler.after(delay, () -> {
+            if (!over) {
+                step.run();
+            }
+        });
+    }
+}

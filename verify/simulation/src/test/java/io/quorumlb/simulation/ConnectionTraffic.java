@@ -1,0 +1,134 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.Protocol;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The clients of a world. They open connections to all listeners, and the traffic counts how each one ended. */
+final class ConnectionTraffic {
+    /** Counts the connections that the guarantee covered to their end. */
+    static final String CHECKED = "checked";
+
+    /** Counts those of the checked connections whose slot had moved to another member. */
+    static final String OUTLIVED_SLOT = "checked after their slot moved";
+
+    /** Counts the connections that had to reach their client's earlier member. */
+    static final String AFFINITY = "checked for affinity";
+
+    static final String NOT_ESTABLISHED = "not established";
+
+    /** Counts those of the excused connections that did break. */
+    static final String EXCUSED_AND_BROKEN = "broken with an excuse";
+
+    private static final int CLIENTS = 40;
+    private static final List<Habit> TCP_HABITS = List.of(
+            Habit.SHORT,
+            Habit.SHORT,
+            Habit.BUSY,
+            Habit.BUSY,
+            Habit.IDLE,
+            Habit.IDLE,
+            Habit.SERVER_PUSH,
+            Habit.HALF_CLOSED);
+
+    final Exclusions exclusions;
+    final AffinityChecks affinity;
+    private final World world;
+    private final SeededRandom dice;
+    private final List<ConnectionScript> scripts = new ArrayList<>();
+    private final SortedMap<String, Integer> counts = new TreeMap<>();
+    private boolean opening;
+
+    ConnectionTraffic(World world) {
+        this.world = world;
+        this.dice = new SeededRandom(world.settings.seed()).fork("connections");
+        this.exclusions = new Exclusions(world);
+        this.affinity = new AffinityChecks(world, this);
+    }
+
+    static String excused(Exclusions.Reason reason) {
+        return "excused: " + reason;
+    }
+
+    /** Opens about the given number of connections: a fifth at once, and the rest during the faults. */
+    void start(int connections) {
+        opening = true;
+        exclusions.watch();
+        for (int i = 0; i < connections; i++) {
+            Duration latest = i < connections / 5 ? Duration.ofMillis(200) : world.settings.faults();
+            world.scheduler.after(dice.between(Duration.ZERO, latest), this::openAny);
+        }
+    }
+
+    private void openAny() {
+        Listener listener = dice.pick(listeners());
+        // The ports are unique and reach every shard of the table.
+        int port = 10_000 + scripts.size() * 7;
+        open(new ClientConnection.Tuple(
+                protocol(listener), new Ipv4Address(0x0a32_0001 + dice.below(CLIENTS) * 37), port, listener.vip()));
+    }
+
+    private void open(ClientConnection.Tuple tuple) {
+        if (!opening) {
+            return;
+        }
+        Habit habit = tuple.protocol() == Protocol.UDP ? Habit.DATAGRAMS : dice.pick(TCP_HABITS);
+        Duration longest = world.settings.faults().multipliedBy(habit == Habit.IDLE ? 2 : 1);
+        Duration lifetime = habit == Habit.SHORT ? dice.millis(0, 1_500) : dice.between(Duration.ofSeconds(2), longest);
+        var script = new ConnectionScript(world, this, tuple, habit, lifetime, dice.fork("script " + scripts.size()));
+        scripts.add(script);
+        script.open();
+    }
+
+    /** Sometimes reuses the port of a closed TCP connection, for the same VIP or another. */
+    void onPortFree(ClientConnection.Tuple closed) {
+        if (dice.percent(35)) {
+            Listener listener = dice.pick(listeners().stream()
+                    .filter(it -> protocol(it) == Protocol.TCP)
+                    .toList());
+            world.scheduler.after(
+                    dice.millis(5, dice.percent(50) ? 100 : 5_000),
+                    () -> open(new ClientConnection.Tuple(
+                            Protocol.TCP, closed.client(), closed.clientPort(), listener.vip())));
+        }
+    }
+
+    /** Checks and closes the remaining connections. The cluster must have converged. */
+    void finish() {
+        opening = false;
+        scripts.forEach(ConnectionScript::finish);
+    }
+
+    /** Returns the shortest idle timeout that any pool has for the protocol. */
+    Duration idleTimeout(ClientConnection.Tuple tuple) {
+        return world.checks.canon.latest().model().pools().values().stream()
+                .map(tuple.protocol() == Protocol.TCP ? Pool::tcpIdleTimeout : Pool::udpIdleTimeout)
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    private List<Listener> listeners() {
+        return List.copyOf(world.checks.canon.latest().model().listeners().values());
+    }
+
+    private static Protocol protocol(Listener listener) {
+        return listener.traffic().transport().equals(Optional.of(Protocol.UDP)) ? Protocol.UDP : Protocol.TCP;
+    }
+
+    void count(String outcome) {
+        counts.merge(outcome, 1, Integer::sum);
+    }
+
+    SortedMap<String, Integer> counts() {
+        return Collections.unmodifiableSortedMap(counts);
+    }
+}

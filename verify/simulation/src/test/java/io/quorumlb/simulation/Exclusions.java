@@ -1,0 +1,251 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.OnFailure;
+import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.net.IpAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.stream.Stream;
+
+/**
+ * Decides which connections the guarantee does not cover. It uses only the injected faults and the committed
+ * configuration, never a node's opinion of itself.
+ */
+final class Exclusions {
+    /** The time after a fault in which the node's table may still be incomplete. */
+    static final Duration RECOVERY = Duration.ofSeconds(10);
+
+    /** The time that a node may need to install what it missed while it was cut off. */
+    private static final Duration CATCH_UP = Duration.ofSeconds(5);
+
+    /** The time that an undisturbed node needs to install a commit. */
+    private static final Duration INSTALLATION = Duration.ofSeconds(1);
+
+    /** The time for which a failed probe can contribute to a verdict. */
+    private static final Duration EVIDENCE = Duration.ofSeconds(6);
+
+    private static final Duration PERIOD = Duration.ofMillis(100);
+    private static final long NEVER = Long.MIN_VALUE / 2;
+
+    /** The reasons for which a connection may break. */
+    enum Reason {
+        MEMBER_FAILED,
+        /** A drain ended with the member's deletion, or an operator removed the connection's source address. */
+        CUT_BY_OPERATOR,
+        IDLE_TIMEOUT,
+        /** A packet passed a node that had missed a change or was cut off from the other switches. */
+        NODE_CUT_OFF,
+        SECOND_FAILURE,
+        MODE_CHANGED
+    }
+
+    /** A condition of the world, of which the last occurrence is recorded. */
+    private sealed interface Condition {
+        record Troubled(NodeId node) implements Condition {}
+
+        record WithoutLog(NodeId node) implements Condition {}
+
+        record WithoutCopies(NodeId node) implements Condition {}
+
+        record ProbeFails(NodeId node, int host) implements Condition {}
+
+        record NoResponse(NodeId node, int host) implements Condition {}
+
+        record Unhealthy(int host) implements Condition {}
+
+        /** The host is unhealthy in a way that ends its TCP connections. */
+        record Lost(int host) implements Condition {}
+
+        record DeletedAfterDrain(int host) implements Condition {}
+
+        record SourceRemoved(IpAddress address) implements Condition {}
+
+        enum Cluster implements Condition {
+            CHANGE,
+            SECOND_FAILURE,
+            MODE_CHANGE
+        }
+    }
+
+    private final World world;
+    private final Map<Condition, Long> lastSeen = new HashMap<>();
+    /** For each node that is or lately was without the log, when that began. */
+    private final Map<NodeId, Long> withoutLogSince = new HashMap<>();
+
+    private ClusterState committed;
+
+    Exclusions(World world) {
+        this.world = world;
+        this.committed = world.checks.canon.latest();
+    }
+
+    /** Samples the world from now on. */
+    void watch() {
+        sample();
+        world.scheduler.after(PERIOD, this::watch);
+    }
+
+    private void sample() {
+        sampleLog();
+        SortedSet<NodeId> cutOff = world.logLinks.troubledNodes(world.nodes());
+        SortedSet<NodeId> unheard = world.gossip.troubledNodes(world.nodes());
+        for (SimNode node : world.nodes()) {
+            boolean withoutLog = !node.acting() || cutOff.contains(node.id) || node.ovs.wasTroubledWithin(PERIOD);
+            note(new Condition.Troubled(node.id), withoutLog || unheard.contains(node.id));
+            if (node.ovs.wasStoppedWithin(PERIOD)) {
+                // An empty switch has no outdated flows.
+                withoutLogSince.remove(node.id);
+            } else if (withoutLog) {
+                withoutLogSince.putIfAbsent(node.id, world.now());
+                note(new Condition.WithoutLog(node.id), true);
+            } else if (!within(new Condition.WithoutLog(node.id), CATCH_UP)) {
+                withoutLogSince.remove(node.id);
+            }
+            note(
+                    new Condition.WithoutCopies(node.id),
+                    node.ovs.isAltered()
+                            || (cutOff.contains(node.id)
+                                    && world.nodes().stream()
+                                            .anyMatch(other -> !world.lan.connected(node.id, other.id)
+                                                    || !world.lan.connected(other.id, node.id))));
+        }
+        note(
+                Condition.Cluster.SECOND_FAILURE,
+                world.nodes().stream()
+                                .filter(node -> within(new Condition.Troubled(node.id), RECOVERY))
+                                .count()
+                        > 1);
+        for (int host = 1; host <= WorldSettings.HOSTS_MAX; host++) {
+            sampleHost(host);
+        }
+    }
+
+    private void sampleHost(int host) {
+        int failing = 0;
+        int silent = 0;
+        for (SimNode node : world.nodes()) {
+            boolean blocked = !node.ovs.carriesOwnTraffic(world.topology.segmentOf(host)) || !node.ovs.forwards();
+            var fails = new Condition.ProbeFails(node.id, host);
+            var noResponse = new Condition.NoResponse(node.id, host);
+            note(fails, blocked || !world.hosts.sound(List.of(node.id), host, world.settings.monitor()));
+            note(noResponse, blocked || !world.hosts.responds(node.id, host, world.settings.monitor()));
+            failing += within(fails, EVIDENCE) ? 1 : 0;
+            silent += within(noResponse, EVIDENCE) ? 1 : 0;
+        }
+        boolean heldDown = members(committed.model(), host)
+                .anyMatch(member -> committed.heldHealth(member.id()).equals(Optional.of(Health.DOWN)));
+        boolean unhealthy = heldDown || failing >= world.majority();
+        note(new Condition.Unhealthy(host), unhealthy);
+        boolean resets = members(committed.model(), host)
+                .flatMap(member -> committed.model().pools().find(member.poolId()).stream())
+                .anyMatch(pool -> pool.onFailure() == OnFailure.RESET);
+        note(
+                new Condition.Lost(host),
+                heldDown || silent >= world.majority() || (resets && within(new Condition.Unhealthy(host), damping())));
+    }
+
+    /** Returns how long a member that has recovered may still count as failed. */
+    private Duration damping() {
+        return ConvergenceBound.flapping(world.settings.guards().flapping());
+    }
+
+    private Stream<Member> members(Model model, int host) {
+        return model.members().values().stream().filter(member -> member.key().equals(world.topology.key(host)));
+    }
+
+    private void sampleLog() {
+        ClusterState before = committed;
+        committed = world.checks.canon.latest();
+        if (before.equals(committed)) {
+            return;
+        }
+        note(
+                Condition.Cluster.CHANGE,
+                before.revision() != committed.revision()
+                        || !before.history().equals(committed.history())
+                        || !before.handovers().equals(committed.handovers())
+                        || before.slotFunction() != committed.slotFunction());
+        Model model = committed.model();
+        for (Member member : before.model().members().values()) {
+            boolean deleted = !member.retired()
+                    && model.members()
+                            .find(member.id())
+                            .filter(it -> !it.retired())
+                            .isEmpty();
+            note(
+                    new Condition.DeletedAfterDrain(
+                            SimTopology.host(member.key().ipv4().orElseThrow())),
+                    deleted && member.admin() == AdminState.DRAINED);
+        }
+        Set<IpAddress> sources = Set.copyOf(sources(model).toList());
+        sources(before.model())
+                .forEach(address -> note(new Condition.SourceRemoved(address), !sources.contains(address)));
+        note(
+                Condition.Cluster.MODE_CHANGE,
+                before.model().pools().values().stream()
+                        .anyMatch(pool -> model.forwardingOf(pool.id()) != pool.forwarding()));
+    }
+
+    private static Stream<IpAddress> sources(Model model) {
+        return model.segments().values().stream().flatMap(segment -> segment.allSources().stream());
+    }
+
+    private void note(Condition condition, boolean holds) {
+        if (holds) {
+            lastSeen.put(condition, world.now());
+        }
+    }
+
+    private boolean since(Condition condition, long nanos) {
+        return lastSeen.getOrDefault(condition, NEVER) >= nanos;
+    }
+
+    private boolean within(Condition condition, Duration time) {
+        return since(condition, world.now() - time.toNanos());
+    }
+
+    /** Returns true if the guarantee does not cover the packets that pass the node now. */
+    boolean isCutOff(SimNode node) {
+        Long begun = withoutLogSince.get(node.id);
+        return (begun != null && since(Condition.Cluster.CHANGE, begun - INSTALLATION.toNanos()))
+                || within(new Condition.WithoutCopies(node.id), CATCH_UP);
+    }
+
+    /** Brings the samples up to date, for a verdict on a connection that has just broken. */
+    void refresh() {
+        sample();
+    }
+
+    /**
+     * Returns the reason for which a connection may have broken by now; empty if the guarantee covers it.
+     *
+     * @param openedAt the time of its first packet
+     * @param source its source address as its member sees it
+     * @param endsWithHealth true for a UDP flow or a client's affinity, which any failed check ends
+     */
+    Optional<Reason> find(long openedAt, int host, IpAddress source, boolean endsWithHealth) {
+        long from = openedAt - INSTALLATION.toNanos();
+        if (since(
+                endsWithHealth ? new Condition.Unhealthy(host) : new Condition.Lost(host),
+                from - damping().toNanos())) {
+            return Optional.of(Reason.MEMBER_FAILED);
+        }
+        if (since(new Condition.DeletedAfterDrain(host), from) || since(new Condition.SourceRemoved(source), from)) {
+            return Optional.of(Reason.CUT_BY_OPERATOR);
+        }
+        if (since(Condition.Cluster.MODE_CHANGE, from)) {
+            return Optional.of(Reason.MODE_CHANGED);
+        }
+        return since(Condition.Cluster.SECOND_FAILURE, from) ? Optional.of(Reason.SECOND_FAILURE) : Optional.empty();
+    }
+}
