@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.kernel;
 
 import io.quorumlb.ovs.pipeline.ConnectionRatePacketsTest;
+import io.quorumlb.ovs.pipeline.ConnectionTablePacketsTest;
 import io.quorumlb.ovs.pipeline.DirectPacketsTest;
 import io.quorumlb.ovs.pipeline.HandoverOfUdpTest;
 import io.quorumlb.ovs.pipeline.HandoverPacketsTest;
@@ -32,6 +33,7 @@ class KernelDatapathTest {
             RealPacketsTest.class,
             HandoverPacketsTest.class,
             HandoverOfUdpTest.class,
+            ConnectionTablePacketsTest.class,
             SwitchLifecycleTest.class,
             SourceNatPacketsTest.class,
             OwnedVipPacketsTest.class,

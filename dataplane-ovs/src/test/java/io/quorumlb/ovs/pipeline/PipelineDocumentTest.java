@@ -24,6 +24,7 @@ import io.quorumlb.ovs.testbed.DirectFixture;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.EmptyPoolFixture;
 import io.quorumlb.ovs.testbed.FlatFixture;
+import io.quorumlb.ovs.testbed.TrackingFixture;
 import io.quorumlb.ovs.testbed.TwoNodes;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
@@ -51,6 +52,8 @@ class PipelineDocumentTest {
                     handingOver(DualStackFixture.intent(), DatapathType.SYSTEM),
                     remembering(Optional.of(PoolChanges.elders(first()))),
                     remembering(Optional.empty()),
+                    replicated(DatapathType.NETDEV),
+                    replicated(DatapathType.SYSTEM),
                     ownedVip(1),
                     ownedVip(2),
                     sharing(IpFamily.IPV4),
@@ -109,6 +112,28 @@ class PipelineDocumentTest {
                 datapath);
     }
 
+    /** Returns a node that fills its connection table, after a drain, a failure and a reduction of the slot count. */
+    private static SwitchIntent replicated(DatapathType datapath) {
+        ServedPool before = TrackingFixture.reweighted(
+                FlatFixture.pool(7, Forwarding.NAT, IpFamily.IPV4, 8080, 1, 2, 3), 512, 10, 10, 10);
+        ServedPool after = TrackingFixture.handingOver(1, before, TrackingFixture.reweighted(before, 256, 0, 0, 10));
+        SwitchIntent flat = FlatFixture.intent(
+                1,
+                List.of(TestIntents.listener(1, 7, FlatFixture.vip(IpFamily.IPV4), Traffic.port(Protocol.TCP, 80))
+                        .with(TrackingFixture.movedFrom(7))),
+                List.of(TrackingFixture.losing(after, List.of(71), List.of(71))));
+        return new SwitchIntent(
+                        flat.uplink(),
+                        flat.nextHops(),
+                        flat.segments(),
+                        flat.listeners(),
+                        flat.pools(),
+                        flat.routers(),
+                        flat.slotFunction(),
+                        datapath)
+                .with(TrackingFixture.replication(1).withFilling(true));
+    }
+
     /** Returns a node with two VIPs that lead to one port of each member. */
     private static SwitchIntent sharing(IpFamily family) {
         ServedPool pool = TwoNodes.pool(family);
@@ -134,13 +159,15 @@ class PipelineDocumentTest {
                 segment -> segment.withYielded(new TreeSet<>(List.of(vip))));
     }
 
-    /** The flows that compare revisions have one priority per bit, and are documented by that of bit 0. */
+    /** The flows that compare registers have one priority per bit, and are documented by that of bit 0. */
     private static int documentedPriority(Flow flow) {
+        int table = flow.key().table();
         return flow.key().priority()
                 - flow.key()
                         .match()
-                        .term(Field.REG4)
-                        .filter(_ -> flow.key().table() == PipelineTable.CLAIM_REVISION.id())
+                        .term(table == PipelineTable.COMPARISON.id() ? Field.REG2 : Field.REG4)
+                        .filter(_ ->
+                                table == PipelineTable.CLAIM_REVISION.id() || table == PipelineTable.COMPARISON.id())
                         .map(term -> Long.numberOfTrailingZeros(term.mask()))
                         .orElse(0);
     }

@@ -4,6 +4,7 @@ import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.testing.Namespace;
 import io.quorumlb.testing.OvsTools;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -47,6 +48,11 @@ public final class PrivateSwitch implements AutoCloseable {
     /** Returns the directory of its sockets. */
     public Path directory() {
         return directory.path();
+    }
+
+    /** Returns the CPU time that ovs-vswitchd has used. */
+    public Duration cpuTime() {
+        return vswitchd.info().totalCpuDuration().orElseThrow();
     }
 
     /** Kills ovs-vswitchd and returns when it is gone. */
