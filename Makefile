@@ -85,8 +85,8 @@ bench-install: ## measure flow installs and switch restarts beside ovs-ofctl (as
 bench-dataplane: ## measure the data plane beside nginx, HAProxy, nftables and OVN (as root, about 15 minutes)
 	@$(BENCH)/bench-dataplane
 
-bench-connections: ## count the connections that pool changes break, beside nginx, HAProxy and OVN (as root, about five minutes)
-	@$(BENCH)/bench-dataplane --measure changes
+bench-connections: ## count the connections that changes and node events break, beside other load balancers (as root, about 20 minutes)
+	@$(BENCH)/bench-connections
 
 bench-api: ## measure the API of the running lab with 10,000 members
 	@$(BENCH)/bench-api

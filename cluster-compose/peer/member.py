@@ -15,12 +15,12 @@ from http import HTTPStatus
 from typing import Any
 from urllib.parse import SplitResult, parse_qs, urlsplit
 
-PORTS = (8080, 8081, 8090, 8091, 8092, 8100, 8101)
+PORTS = (8080, 8081, 8090, 8091, 8092, 8100, 8101, 8102, 8103)
 UDP_PORTS = (5353, 5354, 5355)
 QUIET = b"quiet"
 DEAF = "/run/deaf"
 BACKLOG = 256
-IDLE_SECONDS = 120
+IDLE_SECONDS = 1800
 SLOW_SECONDS_MAX = 3600.0
 NAME = socket.gethostname()
 

@@ -1,9 +1,10 @@
-"""The load balancers that bench-vip compares. Each has three hosts on the flat lab's network."""
+"""The load balancers that bench-vip and bench-connections compare. Each has three hosts on the flat lab's network."""
 
+import contextlib
 import json
 import subprocess
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any, Protocol
 
 READY_SECONDS = 90
@@ -21,7 +22,7 @@ def wait_until(description: str, condition: Callable[[], bool]) -> None:
     deadline = time.monotonic() + READY_SECONDS
     while not condition():
         if time.monotonic() > deadline:
-            raise SystemExit(f"bench-vip: timed out after {READY_SECONDS} s waiting until {description}")
+            raise SystemExit(f"timed out after {READY_SECONDS} s waiting until {description}")
         time.sleep(0.5)
 
 
@@ -29,6 +30,15 @@ def link_of(host: str) -> str:
     """Returns this host's end of a container's link."""
     index = int(on(host, "cat", "/sys/class/net/eth0/iflink"))
     return str(next(link["ifname"] for link in json.loads(run("ip", "-json", "link")) if link["ifindex"] == index))
+
+
+@contextlib.contextmanager
+def unplugged(link: str) -> Iterator[None]:
+    run("ip", "link", "set", link, "down")
+    try:
+        yield
+    finally:
+        run("ip", "link", "set", link, "up")
 
 
 class Balancer(Protocol):

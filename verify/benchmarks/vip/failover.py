@@ -8,10 +8,9 @@ import statistics
 import subprocess
 import sys
 import time
-from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from balancers import Balancer, Keepalived, Quorumlb, link_of, run
+from balancers import Balancer, Keepalived, Quorumlb, link_of, unplugged
 
 RATE = 100
 TRAFFIC_SECONDS = 9
@@ -26,15 +25,6 @@ class Case:
     balancer: Balancer
     outages: list[float] = field(default_factory=list)
     kept: int = 0
-
-
-@contextlib.contextmanager
-def unplugged(link: str) -> Iterator[None]:
-    run("ip", "link", "set", link, "down")
-    try:
-        yield
-    finally:
-        run("ip", "link", "set", link, "up")
 
 
 def longest_gap(output: str, end: float) -> float:

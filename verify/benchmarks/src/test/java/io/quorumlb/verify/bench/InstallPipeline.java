@@ -1,12 +1,5 @@
 package io.quorumlb.verify.bench;
 
-import io.quorumlb.consensus.model.AdminState;
-import io.quorumlb.consensus.pool.GenerationCause;
-import io.quorumlb.consensus.pool.PoolGeneration;
-import io.quorumlb.consensus.pool.PoolSettings;
-import io.quorumlb.consensus.pool.PreviousOwners;
-import io.quorumlb.consensus.pool.Remembered;
-import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.PoolDefinition;
@@ -18,6 +11,8 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.connection.PoolTracking;
+import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
@@ -27,7 +22,6 @@ import io.quorumlb.ovs.install.OvsBridge;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.pipeline.Cookie;
-import io.quorumlb.ovs.pipeline.Handover;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.SlotFunctions;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
@@ -37,6 +31,7 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.TestIntents;
+import io.quorumlb.ovs.testbed.TrackingFixture;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -156,59 +151,42 @@ public final class InstallPipeline {
                             Optional.ofNullable(macs.get(pool[argument]))));
                     keys.put(memberId, key);
                 }
-                var generations = new ArrayList<PoolGeneration>();
-                generations.add(generation(id, 1, keys, Collections.nCopies(keys.size(), "1"), 0));
+                var history = new ArrayList<ServedPool>();
+                history.add(pool(id, members, keys, Collections.nCopies(keys.size(), "1")));
                 for (String[] change : plan) {
                     if ((change[0].equals("handover") || change[0].equals("plain")) && change[1].equals(pool[1])) {
-                        List<String> weights = List.of(change).subList(2, change.length);
-                        int from = change[0].equals("plain") ? 0 : 1;
-                        generations.add(generation(id, generations.size() + 1, keys, weights, from));
+                        if (change[0].equals("plain")) {
+                            history.clear();
+                        }
+                        history.add(pool(id, members, keys, List.of(change).subList(2, change.length)));
                     }
                 }
-                SlotTable table = generations.getLast().build();
-                PreviousOwners previousOwners = PreviousOwners.of(generations);
                 MemberKey vip = MemberKey.parse(pool[1]);
                 listeners.add(TestIntents.listener(id, id, vip.address(), Traffic.port(Protocol.TCP, vip.port())));
-                pools.add(TestIntents.pool(id, generations.size(), table.digest(), table, members)
-                        .with(new Handover(previousOwners.table(), previousOwners.lost(), true)));
+                pools.add(
+                        history.size() == 1
+                                ? history.getFirst().with(PoolTracking.IDLE)
+                                : TrackingFixture.handingOver(1, history.toArray(ServedPool[]::new)));
             }
             var nextHops = new TreeMap<IpFamily, MacAddress>();
             nextHops.put(IpFamily.IPV4, MacAddress.parse(uplink[4]));
-            return TestIntents.intent(port(ports, uplink), nextHops, segments, listeners, pools, new TreeSet<>());
+            return TestIntents.intent(port(ports, uplink), nextHops, segments, listeners, pools, new TreeSet<>())
+                    .with(new Replication(TrackingFixture.TAG, List.of(), List.of(), false));
         }
 
-        private static PoolGeneration generation(
-                int pool, int number, SortedMap<Integer, MemberKey> keys, List<String> weights, int handoverFrom) {
+        private static ServedPool pool(
+                int id, List<ServedMember> members, SortedMap<Integer, MemberKey> keys, List<String> weights) {
             var shares = new ArrayList<TableMember>();
-            var settings = new TreeMap<Integer, PoolSettings.MemberSettings>();
             Iterator<String> given = weights.iterator();
             keys.forEach((member, key) -> {
                 String weight = given.next();
                 if (!weight.equals("-")) {
                     int share = Integer.parseInt(weight);
-                    AdminState admin = share == 0 ? AdminState.DRAINED : AdminState.ENABLED;
                     shares.add(new TableMember(member, key, Math.max(share, 1), share));
-                    settings.put(
-                            member, new PoolSettings.MemberSettings(Math.max(share, 1), admin, Math.max(share, 1)));
                 }
             });
-            SlotTable table = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, pool, SLOTS, shares));
-            return new PoolGeneration(
-                    pool,
-                    number,
-                    1,
-                    HashAlgoVersion.V2,
-                    SLOTS,
-                    shares,
-                    table.digest(),
-                    "bench",
-                    GenerationCause.CONFIGURATION,
-                    List.of(),
-                    new PoolSettings(settings),
-                    number == 1 ? 0 : handoverFrom,
-                    Remembered.NOTHING,
-                    0,
-                    Retention.NONE);
+            SlotTable table = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, id, SLOTS, shares));
+            return TestIntents.pool(id, 1, table.digest(), table, members);
         }
 
         private List<String[]> lines(String kind) {

@@ -35,7 +35,6 @@ final class ControllerIT {
     void aKilledControllerLosesNoPacketAndItsSuccessorChangesNothing(Lab lab) {
         String node = Lab.others(lab.leader()).getFirst();
         Container container = lab.container(node);
-        lab.settleHandovers(Lab.ALL);
         // A gateway that returns meanwhile would change flows.
         lab.awaitGatewaysReturned();
         SwitchDump before = lab.stableDump(node);

@@ -60,7 +60,6 @@ final class FaultsIT {
     /** Runs a fault that takes a node out of traffic. Settles handovers first, since that would otherwise break connections. */
     private static Traffic leaving(Lab lab, Expectation expected, String fault, String... arguments) {
         lab.awaitGatewaysReturned();
-        lab.settleHandovers(Lab.ALL);
         return under(lab, expected, fault, arguments);
     }
 

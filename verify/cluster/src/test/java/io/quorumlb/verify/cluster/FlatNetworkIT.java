@@ -93,6 +93,26 @@ final class FlatNetworkIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {SOURCE_NAT_VIP, DIRECT_VIP})
+    void connectionsSurviveTheDeathOfTheOwnerDuringADrain(String vip) {
+        String member = (vip.equals(DIRECT_VIP) ? "web2" : "web") + "/be2";
+        Container owner = lab.container(lab.owner("n1", vip));
+        try (HeldConnections older = hold(vip)) {
+            lab.lbctl("n1", "member drain " + member);
+            try (HeldConnections newer = hold(vip)) {
+                PollTimer.start().always("copies are on their way", Duration.ofSeconds(1), Optional::empty);
+                owner.stop(0);
+                assertKept(older);
+                assertKept(newer);
+            }
+        } finally {
+            owner.start();
+            lab.awaitHealthy(Lab.RECOVERY);
+            lab.lbctl("n1", "member enable " + member);
+        }
+    }
+
     @Test
     void maintenanceMovesVipsAndKeepsConnections() {
         String owner = lab.owner("n1", SOURCE_NAT_VIP);

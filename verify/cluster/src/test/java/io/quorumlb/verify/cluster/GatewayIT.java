@@ -53,7 +53,6 @@ final class GatewayIT {
 
     private static void freeze(Lab lab, String node) {
         NodeApi witness = lab.api(Lab.others(node).getFirst());
-        lab.settleHandovers(Lab.ALL);
         lab.awaitGatewaysReturned();
         awaitSeenAtHome(lab, node, "be1", "10.20.0.25" + node.substring(1));
         awaitSeenAtHome(lab, node, "be2", "10.30.0.25" + node.substring(1));

@@ -43,9 +43,6 @@ final class Lab implements AutoCloseable {
     /** The time allowed for the lab to recover after any test. */
     static final Duration RECOVERY = Duration.ofSeconds(80);
 
-    /** Long enough for a node to count as unreachable, but shorter than the watchdog's timeout. */
-    private static final Duration SILENCE = Duration.ofSeconds(5);
-
     private final DockerClient docker = DockerClientFactory.instance().client();
     private final SortedMap<String, NodeApi> apis = new TreeMap<>();
     private final SortedMap<String, PoolGuards> guards = new TreeMap<>();
@@ -150,24 +147,6 @@ final class Lab implements AutoCloseable {
             return same.get().elapsed().toMillis() > 1000 ? Optional.empty() : Optional.of("they have just changed");
         });
         return last.get();
-    }
-
-    /**
-     * Moves all handovers to their second phase, which normally starts five minutes after a change, by pausing a controller briefly.
-     * During the first phase, a node that leaves traffic breaks some connections.
-     *
-     * @param tables the tables that the nodes have installed
-     */
-    void settleHandovers(PoolDigests tables) {
-        Container node = container(others(leader()).getLast());
-        String controller = node.controller();
-        node.run("kill", "-STOP", controller);
-        try {
-            PollTimer.start().always("silence of a node", SILENCE, Optional::empty);
-        } finally {
-            node.run("kill", "-CONT", controller);
-        }
-        awaitConverged(tables, RECOVERY);
     }
 
     /** Returns all nodes but the given one. */

@@ -37,7 +37,6 @@ final class MaintenanceIT {
     @Test
     void aRollingRestartOfAllMachinesLosesNoPacketAndBreaksNoConnection(Lab lab) {
         lab.awaitGatewaysReturned();
-        lab.settleHandovers(Lab.ALL);
         Container client = lab.container("client").withTimeout(LIMIT.multipliedBy(2));
         client.run("rm", "-f", "/run/rolled");
         CompletableFuture<Traffic> packets = CompletableFuture.supplyAsync(

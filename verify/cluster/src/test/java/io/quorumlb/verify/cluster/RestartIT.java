@@ -29,8 +29,6 @@ final class RestartIT {
         try {
             lab.container("be1").stop(0);
             lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.WITHOUT_BE1, DETECTION);
-            // Otherwise a node that returns late would settle the handover with an extra generation.
-            lab.settleHandovers(Lab.WITHOUT_BE1);
             List<Long> generations = generations(lab);
             var since = PollTimer.start();
             restart(lab);

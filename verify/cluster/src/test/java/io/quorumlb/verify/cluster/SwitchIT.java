@@ -55,7 +55,6 @@ final class SwitchIT {
         List<String> others = Lab.others(node);
         Container container = lab.container(node);
         // A handover that settles or a gateway that returns meanwhile would change flows.
-        lab.settleHandovers(Lab.ALL);
         lab.awaitGatewaysReturned();
         lab.stableDump(node);
         String old = pid(container);
