@@ -2,8 +2,10 @@ package io.quorumlb.maglev;
 
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
 
 /** A Maglev lookup table: the owning member of each of M slots. Immutable; a lookup is an array read. */
 public final class SlotTable {
@@ -48,6 +50,19 @@ public final class SlotTable {
             }
             owners[slot] = owner;
         });
+        return new SlotTable(definition, owners);
+    }
+
+    /**
+     * Creates a table that no definition produces, such as the previous owners of a handover.
+     *
+     * @param slots M, a power of two in 256..65536
+     * @param owner returns the member ID for a slot, or {@link #NO_OWNER}
+     */
+    public static SlotTable of(int poolId, int slots, IntUnaryOperator owner) {
+        var definition = new PoolDefinition(HashAlgoVersion.V1, poolId, slots, List.of());
+        int[] owners = new int[slots];
+        Arrays.setAll(owners, owner);
         return new SlotTable(definition, owners);
     }
 

@@ -15,13 +15,16 @@ import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.consensus.revision.Configuration;
 import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.consensus.revision.Revision;
 import io.quorumlb.consensus.revision.RevisionHistory;
 import io.quorumlb.consensus.revision.Timers;
 import io.quorumlb.maglev.SlotFunction;
+import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Protocol;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -184,13 +187,18 @@ public record ClusterState(
     }
 
     /**
-     * Returns the IDs of the pools whose settings, members, member timers, listeners, generations or emptiness changed.
-     * Deleted pools are included.
+     * Returns the IDs of the pools whose settings, members, member timers, listeners, generations, emptiness or
+     * handovers changed. Deleted pools are included.
      */
     public SortedSet<Integer> poolsChangedSince(ClusterState before) {
         SortedSet<Integer> pools = new TreeSet<>(model.pools().changedSince(before.model.pools()));
         pools.addAll(history.changedSince(before.history));
         pools.addAll(emptySince.changedSince(before.emptySince));
+        pools.addAll(handovers.pools().changedSince(before.handovers.pools()));
+        pools.addAll(handovers.listenerOrders().changedSince(before.handovers.listenerOrders()));
+        if (handovers.tag() != before.handovers.tag()) {
+            pools.addAll(model.pools().keySet());
+        }
         SortedSet<Integer> members = new TreeSet<>(model.members().changedSince(before.model.members()));
         if (!timers.equals(before.timers)) {
             members.addAll(before.timers.members().keySet());
@@ -246,7 +254,79 @@ public record ClusterState(
      * handover. The listener that has reached it for the longest time comes first.
      */
     public List<Integer> listenerOrder(int poolId) {
-        return model.listenersReaching(poolId).stream().map(Listener::id).toList();
+        return handovers
+                .listenerOrders()
+                .find(poolId)
+                .orElseGet(() -> model.listenersReaching(poolId).stream()
+                        .map(Listener::id)
+                        .toList());
+    }
+
+    /** Returns the listeners of {@link #listenerOrder}. Unlike the model's, they include the former listeners. */
+    public List<Listener> listenersReaching(int poolId) {
+        return handovers
+                .listenerOrders()
+                .find(poolId)
+                .map(ids -> ids.stream()
+                        .flatMap(id -> model.listeners().find(id).stream())
+                        .toList())
+                .orElseGet(() -> model.listenersReaching(poolId));
+    }
+
+    /** Returns the IDs of the pools that a listener reaches: its own, its fallback pool and its former pools. */
+    public SortedSet<Integer> poolsReachedBy(Listener listener) {
+        SortedSet<Integer> pools = new TreeSet<>(List.of(listener.poolId()));
+        model.fallbackOf(listener).ifPresent(pool -> pools.add(pool.id()));
+        handovers.listeners().find(listener.id()).ifPresent(change -> pools.addAll(change.pools()));
+        return pools;
+    }
+
+    /** Returns true if a listener that reaches the pool accepts the protocol. */
+    public boolean receives(int poolId, Protocol protocol) {
+        return listenersReaching(poolId).stream()
+                .anyMatch(listener -> listener.traffic().transport().orElse(protocol) == protocol);
+    }
+
+    /**
+     * Returns true if a pool uses the replicated connection table: the cluster has a tag, and no handover of the
+     * released flows is running in the pool.
+     */
+    public boolean usesConnectionTable(int poolId) {
+        return connectionTag().isPresent() && !isInReleasedHandover(poolId);
+    }
+
+    /** Returns true if a handover of either kind is running in the pool. */
+    public boolean isInHandover(int poolId) {
+        return handovers.pools().containsKey(poolId) || isInReleasedHandover(poolId);
+    }
+
+    private boolean isInReleasedHandover(int poolId) {
+        return generation(poolId).filter(current -> current.handoverFrom() > 0).isPresent();
+    }
+
+    /** Returns the deleted members that keep their connections in a pool's {@link PoolHandover}, by ID. */
+    public SortedMap<Integer, TableMember> deletedMembers(int poolId) {
+        return handovers.pools().find(poolId).map(PoolHandover::deleted).orElse(Collections.emptySortedMap());
+    }
+
+    /**
+     * Returns the IDs of the members that keep their TCP connections in a pool that uses the connection table. A
+     * drained member loses them as soon as it is deleted, which needs no generation.
+     */
+    public SortedSet<Integer> membersWithConnections(int poolId) {
+        SortedSet<Integer> ids = new TreeSet<>(deletedMembers(poolId).keySet());
+        generation(poolId).ifPresent(current -> {
+            for (TableMember member : current.members()) {
+                boolean present = model.members()
+                        .find(member.id())
+                        .filter(known -> !known.retired())
+                        .isPresent();
+                if (member.effectiveWeight() > 0 || (present && current.isDraining(member.id()))) {
+                    ids.add(member.id());
+                }
+            }
+        });
+        return ids;
     }
 
     /** Returns the owners of the VIPs inside segments. A VIP is absent until the leader has assigned it. */

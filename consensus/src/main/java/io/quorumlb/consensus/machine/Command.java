@@ -321,7 +321,7 @@ public sealed interface Command {
      * @param evidence the voters' observations of the members whose health changed, at most {@value Evidence#COUNT_MAX}
      * @param monitorTried true if the trial of the pool's monitor ends, which increments the revision
      * @param handoverFrom connections established up to this generation number stay on their members; 0 if connections
-     *     follow their slots
+     *     follow their slots. With the replicated connection table, any other value tracks the slots that move
      * @param remembered the connections of the handover that the switches already track
      * @param atMillis the time of the proposal, in milliseconds since 1970; 0 if unspecified
      * @param retention the members whose connections are kept or released by exception from this generation on
@@ -413,6 +413,35 @@ public sealed interface Command {
     }
 
     /**
+     * Step 1 of a planned change: tracks the slots that a generation would move, while their owners stay the same.
+     *
+     * @param planned the generation, which is not committed; the command is rejected if the generation would be
+     */
+    record TrackSlots(CommitGeneration planned) implements Command {}
+
+    /** Ends UDP learning for the slots and listeners that this handover revision or an earlier one began to track. */
+    record EndLearning(long revision) implements Command {}
+
+    /**
+     * Ends handovers. Pools that a listener connects end only together.
+     *
+     * @param pools by ID
+     * @param revision the handover revision that the leader saw; a handover that has changed since continues
+     */
+    record EndHandovers(SortedSet<Integer> pools, long revision) implements Command {
+        public EndHandovers {
+            pools = Collections.unmodifiableSortedSet(new TreeSet<>(pools));
+        }
+    }
+
+    /** Records the nodes that did not confirm step 1 of a planned change in time. */
+    record RecordUnconfirmed(SortedSet<NodeId> nodes) implements Command {
+        public RecordUnconfirmed {
+            nodes = Collections.unmodifiableSortedSet(new TreeSet<>(nodes));
+        }
+    }
+
+    /**
      * A client's write, with its request ID and preconditions.
      *
      * @param origin the request ID, preconditions and audit information
@@ -491,6 +520,7 @@ public sealed interface Command {
     default Command proposedAt(long millis) {
         return switch (this) {
             case CommitGeneration commit -> commit.withAtMillis(millis);
+            case TrackSlots(var planned) -> new TrackSlots(planned.withAtMillis(millis));
             case AssignVips assign ->
                 new AssignVips(assign.assignments(), assign.lost(), assign.expiredRevision(), assign.reason(), millis);
             default -> this;

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
+import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.TableMember;
@@ -122,6 +123,8 @@ final class GenerationCommits {
             int slots,
             List<TableMember> members) {
         PoolSettings settings = settings(state, planned, commit.poolId());
+        // A handover of the released flows finishes by their rules.
+        boolean tracked = state.usesConnectionTable(pool.id());
         PoolGeneration generation = new PoolGeneration(
                 commit.poolId(),
                 commit.number(),
@@ -135,13 +138,19 @@ final class GenerationCommits {
                 commit.evidence(),
                 settings,
                 // A handover cannot start at a future generation.
-                commit.handoverFrom() < 0 || commit.handoverFrom() >= commit.number() ? 0 : commit.handoverFrom(),
-                commit.remembered(),
+                tracked || commit.handoverFrom() < 0 || commit.handoverFrom() >= commit.number()
+                        ? 0
+                        : commit.handoverFrom(),
+                tracked ? Remembered.NOTHING : commit.remembered(),
                 commit.atMillis(),
                 state.generation(pool.id())
                         .map(PoolGeneration::retention)
                         .orElse(Retention.NONE)
-                        .next(commit.retention(), members, settings));
+                        .next(
+                                commit.retention(),
+                                members,
+                                settings,
+                                state.deletedMembers(pool.id()).keySet()));
         // A monitor that was set after the plan has not been tried.
         boolean sameMonitor = planned.pools().find(pool.id()).map(Pool::monitor).equals(Optional.of(pool.monitor()));
         ClusterState configured = pool.monitorUntried()
@@ -150,8 +159,10 @@ final class GenerationCommits {
                         && commit.basis() != Command.CommitGeneration.Basis.UPGRADE
                 ? state.withConfiguration(state.model().with(pool.withMonitorUntried(false)), state.lastIds())
                 : state;
+        ClusterState next = configured.withGeneration(generation);
         return new ApplyResult(
-                configured.withGeneration(generation), new Outcome.Done(commit.poolId(), configured.revision()));
+                tracked ? SlotHandovers.afterGeneration(state, next, commit) : next,
+                new Outcome.Done(commit.poolId(), configured.revision()));
     }
 
     /** Returns the members' settings. Generations with unchanged settings share one instance. */

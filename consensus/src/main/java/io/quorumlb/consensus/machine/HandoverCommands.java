@@ -1,7 +1,15 @@
 package io.quorumlb.consensus.machine;
 
 import io.quorumlb.consensus.machine.Outcome.Cause;
+import io.quorumlb.consensus.model.IdMap;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.pool.Handovers;
+import io.quorumlb.consensus.pool.ListenerWayChange;
+import io.quorumlb.consensus.pool.PoolHandover;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
 
 /** Applies the leader's commands for the replicated connection table. */
 final class HandoverCommands {
@@ -15,6 +23,68 @@ final class HandoverCommands {
         if (tag == 0) {
             return ApplyResults.rejected(state, Cause.INVALID, "connection_tag", "the tag must not be 0");
         }
-        return new ApplyResult(state.withHandovers(new Handovers(tag)), new Outcome.Done(0, state.revision()));
+        return done(state, state.handovers().withTag(tag));
+    }
+
+    static ApplyResult trackSlots(ClusterState state, Command.CommitGeneration planned) {
+        ApplyResult trial = GenerationCommits.commit(state, planned);
+        if (trial.outcome() instanceof Outcome.Rejected) {
+            return new ApplyResult(state, trial.outcome());
+        }
+        return done(state, SlotHandovers.inAdvance(state, trial.state(), planned));
+    }
+
+    static ApplyResult endLearning(ClusterState state, long revision) {
+        Handovers next = state.handovers();
+        for (var pool : state.handovers().pools().entrySet()) {
+            SortedMap<Long, List<Integer>> learning =
+                    new TreeMap<>(pool.getValue().learning());
+            if (learning.keySet().removeIf(since -> since <= revision)) {
+                next = next.withPool(pool.getKey(), pool.getValue().withLearning(learning));
+            }
+        }
+        IdMap<ListenerWayChange> listeners = next.listeners();
+        for (var listener : next.listeners().entrySet()) {
+            long since = listener.getValue().learningRevision();
+            if (since > 0 && since <= revision) {
+                listeners =
+                        listeners.with(listener.getKey(), listener.getValue().withLearningRevision(0));
+            }
+        }
+        return done(state, next.withListeners(listeners));
+    }
+
+    static ApplyResult end(ClusterState state, Command.EndHandovers end) {
+        IdMap<PoolHandover> pools = state.handovers().pools();
+        IdMap<ListenerWayChange> listeners = state.handovers().listeners();
+        for (HandoverGroup group : HandoverGroup.of(state, end.pools())) {
+            if (end.pools().containsAll(group.pools()) && group.revision(state) <= end.revision()) {
+                for (int pool : group.pools()) {
+                    pools = pools.without(pool);
+                    for (int listener : state.listenerOrder(pool)) {
+                        boolean part = listeners
+                                .find(listener)
+                                .filter(change -> change.pools().contains(pool))
+                                .isPresent();
+                        listeners = part ? listeners.without(listener) : listeners;
+                    }
+                }
+            }
+        }
+        return done(state, state.handovers().withPools(pools).withListeners(listeners));
+    }
+
+    static ApplyResult recordUnconfirmed(ClusterState state, SortedSet<NodeId> nodes) {
+        if (state.handovers().pools().isEmpty()) {
+            return done(state, state.handovers());
+        }
+        long revision = state.handovers().revision() + 1;
+        SortedMap<NodeId, Long> unconfirmed = new TreeMap<>(state.handovers().unconfirmed());
+        nodes.forEach(node -> unconfirmed.put(node, revision));
+        return done(state, state.handovers().withRevision(revision).withUnconfirmed(unconfirmed));
+    }
+
+    private static ApplyResult done(ClusterState state, Handovers next) {
+        return new ApplyResult(state.withHandovers(next), new Outcome.Done(0, state.revision()));
     }
 }

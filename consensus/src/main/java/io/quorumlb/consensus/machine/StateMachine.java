@@ -44,10 +44,9 @@ public final class StateMachine {
      */
     public static ApplyResult apply(ClusterState state, Command command, Runnable checkpoint) {
         ApplyResult applied = dispatch(state, command, checkpoint);
-        ClusterState next = applied.state();
-        return next.revision() == state.revision() || next.featureLevel() < REVISIONS_SINCE
-                ? applied
-                : new ApplyResult(next.with(revision(state, next, command)), applied.outcome());
+        ClusterState next = HandoverUpdate.after(state, applied.state());
+        boolean recorded = next.revision() != state.revision() && next.featureLevel() >= REVISIONS_SINCE;
+        return new ApplyResult(recorded ? next.with(revision(state, next, command)) : next, applied.outcome());
     }
 
     private static Revision revision(ClusterState before, ClusterState after, Command command) {
@@ -80,6 +79,10 @@ public final class StateMachine {
                 new ApplyResult(state.with(function), new Outcome.Done(0, state.revision()));
             case Command.SetFeatureLevel(int level) -> raiseFeatureLevel(state, level);
             case Command.SetConnectionTag(long tag) -> HandoverCommands.setTag(state, tag);
+            case Command.TrackSlots(var planned) -> HandoverCommands.trackSlots(state, planned);
+            case Command.EndLearning(long revision) -> HandoverCommands.endLearning(state, revision);
+            case Command.EndHandovers end -> HandoverCommands.end(state, end);
+            case Command.RecordUnconfirmed(var nodes) -> HandoverCommands.recordUnconfirmed(state, nodes);
             case Command.SetService set -> NodeServiceCommands.set(state, set);
             case Command.BootstrapCluster bootstrap -> MembershipCommands.bootstrap(state, bootstrap);
             case Command.SetNode set -> MembershipCommands.set(state, set);

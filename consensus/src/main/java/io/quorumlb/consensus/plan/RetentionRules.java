@@ -27,7 +27,9 @@ public final class RetentionRules {
     private final Pool pool;
     private final PoolView view;
     private final SortedSet<Integer> kept = new TreeSet<>();
-    private final SortedMap<Integer, String> released = new TreeMap<>();
+    private final SortedSet<Integer> released = new TreeSet<>();
+    private final SortedSet<Integer> failed = new TreeSet<>();
+    private final SortedMap<Integer, String> reasons = new TreeMap<>();
 
     private RetentionRules(ClusterState state, Pool pool, PoolView view) {
         this.state = state;
@@ -50,15 +52,18 @@ public final class RetentionRules {
             state.generation(pool.id()).ifPresent(current -> rules.decide(current, next));
         }
         return new Decision(
-                Retention.of(rules.kept, rules.released.keySet()), new ArrayList<>(rules.released.values()));
+                Retention.of(rules.kept, rules.released, rules.failed), new ArrayList<>(rules.reasons.values()));
     }
 
     /**
-     * Returns true if the pool's members keep their connections when they fail their check. No reset ends a UDP flow, so
-     * a busy one would stay on a stopped server forever; a pool that receives UDP therefore never keeps them.
+     * Returns true if the pool's members keep their TCP connections when they fail their check. No reset ends a UDP flow,
+     * so a busy one would stay on a stopped server forever. The released flows cannot move only the UDP flows, so with
+     * them a pool that receives UDP keeps nothing.
      */
     public static boolean drainsOnFailure(ClusterState state, Pool pool) {
-        return pool.onFailure() == OnFailure.DRAIN && receivesOnly(state, pool, Protocol.TCP);
+        return pool.onFailure() == OnFailure.DRAIN
+                && (!state.receives(pool.id(), Protocol.UDP)
+                        || (state.usesConnectionTable(pool.id()) && state.receives(pool.id(), Protocol.TCP)));
     }
 
     /** Returns true if a member is out of traffic because of its health, and the switches keep its connections. */
@@ -67,13 +72,8 @@ public final class RetentionRules {
         return !isDrained(member)
                 && state.generation(member.poolId())
                         .filter(current -> current.retention().kept().contains(member.id()))
-                        .filter(current -> tracksAll || current.handoverFrom() > 0)
+                        .filter(_ -> tracksAll || state.isInHandover(member.poolId()))
                         .isPresent();
-    }
-
-    private static boolean receivesOnly(ClusterState state, Pool pool, Protocol protocol) {
-        return state.model().listenersReaching(pool.id()).stream()
-                .allMatch(listener -> listener.traffic().transport().equals(Optional.of(protocol)));
     }
 
     /** Returns true if an operator has taken the member out of traffic, other than by a hold. */
@@ -95,8 +95,13 @@ public final class RetentionRules {
                         .map(member -> member.key().toString())
                         .orElse("with ID " + id);
                 // A deleted member is probed at its own address, where a server for VIPs need not listen.
-                releaseReason(id, !pool.probesVips())
-                        .ifPresent(reason -> release(id, "deleted member " + name, reason));
+                boolean stopped = !pool.probesVips() && failsCheck(id);
+                Optional<String> reason = releaseReason(id, stopped);
+                if (reason.isPresent()) {
+                    release(id, "deleted member " + name, reason.get());
+                } else if (stopped) {
+                    releaseFlows(current, id, "deleted member " + name);
+                }
             }
         }
     }
@@ -106,12 +111,19 @@ public final class RetentionRules {
         boolean heldDown = state.heldHealth(member.id()).equals(Optional.of(Health.DOWN));
         boolean drains = !heldDown && drainsOnFailure(state, pool);
         if (isDrained(member) || drains) {
-            Optional<String> reason = releaseReason(member.id(), true);
+            Optional<String> reason = releaseReason(member.id(), failsCheck(member.id()));
             if (reason.isPresent()) {
                 release(member.id(), member.name(), reason.get());
-            } else if (leaves && drains) {
+                return;
+            }
+            if (leaves && drains) {
                 // Includes a drained member, which an operator may enable again while it fails its check.
                 kept.add(member.id());
+            }
+            if (leaves && !isDrained(member) && state.usesConnectionTable(pool.id())) {
+                failed.add(member.id());
+            } else if (failsCheck(member.id())) {
+                releaseFlows(current, member.id(), member.name());
             }
         } else if (current.retention().kept().contains(member.id())) {
             release(
@@ -124,23 +136,39 @@ public final class RetentionRules {
     /**
      * Returns the reason to release a member that would otherwise keep its connections.
      *
-     * @param checked true if the member's probes test its service
+     * @param stopped true if the member's service fails its check
      */
-    private Optional<String> releaseReason(int member, boolean checked) {
+    private Optional<String> releaseReason(int member, boolean stopped) {
         if (view.unreachable().contains(member)) {
             return Optional.of("its host is unreachable");
         }
         // A TCP server that shuts down gracefully fails its check while it finishes its connections.
-        boolean stopped = checked
-                && view.verdict(member) instanceof Verdict.Down
+        return stopped && state.receives(pool.id(), Protocol.UDP) && !state.receives(pool.id(), Protocol.TCP)
+                ? Optional.of("its UDP service is down")
+                : Optional.empty();
+    }
+
+    private boolean failsCheck(int member) {
+        return view.verdict(member) instanceof Verdict.Down
                 && !view.disputed().contains(member)
-                && !pool.monitorUntried()
-                && !state.model().listenersReaching(pool.id()).isEmpty()
-                && receivesOnly(state, pool, Protocol.UDP);
-        return stopped ? Optional.of("its UDP service is down") : Optional.empty();
+                && !pool.monitorUntried();
+    }
+
+    /** Releases the UDP flows and the client affinity of a member that keeps its TCP connections. */
+    private void releaseFlows(PoolGeneration current, int member, String name) {
+        if (state.usesConnectionTable(pool.id())
+                && !current.retention().failed().contains(member)) {
+            boolean udp = state.receives(pool.id(), Protocol.UDP);
+            if (udp || pool.affinityTimeout().isPresent()) {
+                failed.add(member);
+                reasons.put(
+                        member, "%s of %s released: it fails its check".formatted(udp ? "UDP flows" : "clients", name));
+            }
+        }
     }
 
     private void release(int member, String name, String reason) {
-        released.put(member, "connections of %s released: %s".formatted(name, reason));
+        released.add(member);
+        reasons.put(member, "connections of %s released: %s".formatted(name, reason));
     }
 }

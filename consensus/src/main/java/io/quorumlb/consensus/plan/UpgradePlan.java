@@ -26,8 +26,8 @@ import java.util.TreeMap;
  * @param after the table of the same members with the new algorithm and slot count
  * @param movement the slots that move between members
  * @param kept by member, the lost slots whose connections stay on the member
- * @param broken by member, the slots whose connections break, because merged slots have only one previous owner.
- *     Connections that the switches track from an ongoing handover are excluded
+ * @param broken by member, the slots whose connections break, because merged slots have only one previous owner in the
+ *     released flows. Connections that the switches track from an ongoing handover are excluded
  * @param command the generation that activates the table once the pool has a matching pending upgrade
  */
 public record UpgradePlan(
@@ -69,6 +69,14 @@ public record UpgradePlan(
                 Remembered.NOTHING,
                 0,
                 Retention.NONE);
+        if (state.usesConnectionTable(current.poolId())) {
+            // The handover keeps the larger slot count, so every slot has its own previous owner.
+            SortedMap<Integer, Integer> kept = new TreeMap<>();
+            movement.transfers().stream()
+                    .filter(transfer -> transfer.from() != SlotTable.NO_OWNER)
+                    .forEach(transfer -> kept.merge(transfer.from(), transfer.slots(), Integer::sum));
+            return new UpgradePlan(before, after, movement, kept, new TreeMap<>(), command);
+        }
         List<PoolGeneration> next = new ArrayList<>(generations);
         next.add(new PoolGeneration(
                 current.poolId(),

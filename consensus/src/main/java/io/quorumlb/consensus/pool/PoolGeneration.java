@@ -25,7 +25,7 @@ import java.util.Optional;
  * @param evidence the voters' observations of the members whose health changed, ordered by member and observer
  * @param settings the members' configuration at that time
  * @param handoverFrom connections established up to this generation number stay on their members; 0 if connections
- *     follow their slots
+ *     follow their slots, or if the replicated connection table does the handover ({@link PoolHandover})
  * @param remembered the connections of the handover that the switches already track
  * @param committedMillis the time of the leader's proposal, in milliseconds since 1970; 0 if unspecified
  * @param retention the members whose connections are kept or released by exception
@@ -58,12 +58,10 @@ public record PoolGeneration(
 
     /** Returns true if this generation only advances the previous generation's connection handover. */
     public boolean continuesHandover(PoolGeneration before) {
-        return before.handoverFrom > 0
-                && before.cause == cause
-                && before.members.equals(members)
-                && (remembered != Remembered.NOTHING
-                        || handoverFrom == 0
-                        || !before.retention.released().containsAll(retention.released()));
+        boolean releases = !before.retention.released().containsAll(retention.released())
+                || !before.retention.failed().containsAll(retention.failed());
+        boolean nextPhase = before.handoverFrom > 0 && (remembered != Remembered.NOTHING || handoverFrom == 0);
+        return (releases || nextPhase) && before.cause == cause && before.members.equals(members);
     }
 
     /** Returns true if the member receives traffic. */
@@ -75,8 +73,13 @@ public record PoolGeneration(
      * Returns true if a member keeps its connections. For deleted members, see {@link PreviousOwners#deleted}.
      */
     public boolean keepsConnections(int id) {
-        boolean draining = settings.isDrained(id) || retention.kept().contains(id);
-        return (draining && !retention.released().contains(id)) || serves(id);
+        return isDraining(id) || serves(id);
+    }
+
+    /** Returns true if a member that is not deleted keeps its connections while it is outside the table. */
+    public boolean isDraining(int id) {
+        return (settings.isDrained(id) || retention.kept().contains(id))
+                && !retention.released().contains(id);
     }
 
     /** Returns the inputs that determine the table. */

@@ -27,7 +27,7 @@ public record PoolSettings(SortedMap<Integer, MemberSettings> members) {
     }
 
     /** Returns true if the member was retired or absent. */
-    boolean isDeleted(int member) {
+    public boolean isDeleted(int member) {
         MemberSettings configured = members.get(member);
         return configured == null || configured.admin() == AdminState.RETIRED;
     }

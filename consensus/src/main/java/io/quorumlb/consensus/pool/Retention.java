@@ -4,6 +4,7 @@ import io.quorumlb.maglev.TableMember;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -13,19 +14,26 @@ import java.util.TreeSet;
  *
  * @param kept the members outside the table that keep their connections even if they fail their health check
  * @param released the members outside the table that have lost their connections even if they are drained or deleted
+ * @param failed the members outside the table that fail their check and keep only their TCP connections
  */
-public record Retention(SortedSet<Integer> kept, SortedSet<Integer> released) {
+public record Retention(SortedSet<Integer> kept, SortedSet<Integer> released, SortedSet<Integer> failed) {
     /** No exceptions. */
     public static final Retention NONE = of(List.of(), List.of());
 
     public Retention {
         kept = Collections.unmodifiableSortedSet(new TreeSet<>(kept));
         released = Collections.unmodifiableSortedSet(new TreeSet<>(released));
+        failed = Collections.unmodifiableSortedSet(new TreeSet<>(failed));
+    }
+
+    /** Returns the exceptions for the given member IDs, none of which has failed. */
+    public static Retention of(Collection<Integer> kept, Collection<Integer> released) {
+        return of(kept, released, List.of());
     }
 
     /** Returns the exceptions for the given member IDs. */
-    public static Retention of(Collection<Integer> kept, Collection<Integer> released) {
-        return new Retention(new TreeSet<>(kept), new TreeSet<>(released));
+    public static Retention of(Collection<Integer> kept, Collection<Integer> released, Collection<Integer> failed) {
+        return new Retention(new TreeSet<>(kept), new TreeSet<>(released), new TreeSet<>(failed));
     }
 
     /**
@@ -35,21 +43,29 @@ public record Retention(SortedSet<Integer> kept, SortedSet<Integer> released) {
      * @param added the exceptions that the generation adds
      * @param members its members
      * @param settings their configuration
+     * @param deleted the deleted members that keep connections in a handover, which may be outside the base
      */
-    public Retention next(Retention added, List<TableMember> members, PoolSettings settings) {
+    public Retention next(Retention added, List<TableMember> members, PoolSettings settings, Set<Integer> deleted) {
         SortedSet<Integer> nextKept = new TreeSet<>();
         // A deleted member may be outside the base already. PreviousOwners needs its release in one generation only.
         SortedSet<Integer> nextReleased = new TreeSet<>(added.released);
+        SortedSet<Integer> nextFailed = new TreeSet<>(failed);
+        nextFailed.retainAll(deleted);
+        nextFailed.addAll(added.failed);
         for (TableMember member : members) {
             int id = member.id();
+            if (failed.contains(id)) {
+                nextFailed.add(id);
+            }
             if (member.effectiveWeight() > 0) {
                 nextReleased.remove(id);
+                nextFailed.remove(id);
             } else if (released.contains(id) || added.released.contains(id)) {
                 nextReleased.add(id);
             } else if ((kept.contains(id) || added.kept.contains(id)) && !settings.isDeleted(id)) {
                 nextKept.add(id);
             }
         }
-        return new Retention(nextKept, nextReleased);
+        return new Retention(nextKept, nextReleased, nextFailed);
     }
 }

@@ -77,6 +77,10 @@ public final class EntryCodec {
                 entry.setSetSlotFunction(WireEnums.SLOT_FUNCTION.toWire(function));
             case Command.SetFeatureLevel(int level) -> entry.setSetFeatureLevel(level);
             case Command.SetConnectionTag(long tag) -> entry.setSetConnectionTag(tag);
+            case Command.TrackSlots(var planned) -> entry.setTrackSlots(toWire(planned));
+            case Command.EndLearning(long revision) -> entry.setEndLearning(revision);
+            case Command.EndHandovers end -> entry.setEndHandovers(HandoverCodec.toWire(end));
+            case Command.RecordUnconfirmed record -> entry.setRecordUnconfirmed(HandoverCodec.toWire(record));
             case Command.OverrideGuards(String pool, var override) ->
                 entry.setOverrideGuards(
                         OverrideGuards.newBuilder().setPool(pool).setOverride(GuardCodec.toWire(override)));
@@ -200,6 +204,10 @@ public final class EntryCodec {
             case SET_FEATURE_LEVEL ->
                 new Command.SetFeatureLevel(FeatureLevels.requireSupported(entry.getSetFeatureLevel()));
             case SET_CONNECTION_TAG -> new Command.SetConnectionTag(entry.getSetConnectionTag());
+            case TRACK_SLOTS -> new Command.TrackSlots(fromWire(entry.getTrackSlots()));
+            case END_LEARNING -> new Command.EndLearning(entry.getEndLearning());
+            case END_HANDOVERS -> HandoverCodec.fromWire(entry.getEndHandovers());
+            case RECORD_UNCONFIRMED -> HandoverCodec.fromWire(entry.getRecordUnconfirmed());
             case OVERRIDE_GUARDS ->
                 new Command.OverrideGuards(
                         entry.getOverrideGuards().getPool(),
@@ -335,7 +343,8 @@ public final class EntryCodec {
                 .setRemembered(WireEnums.REMEMBERED.toWire(commit.remembered()))
                 .setAtMillis(commit.atMillis())
                 .addAllKeptMembers(commit.retention().kept())
-                .addAllReleasedMembers(commit.retention().released());
+                .addAllReleasedMembers(commit.retention().released())
+                .addAllFailedMembers(commit.retention().failed());
         commit.evidence().forEach(evidence -> message.addEvidence(GuardCodec.toWire(evidence)));
         return message.build();
     }
@@ -356,7 +365,10 @@ public final class EntryCodec {
                 message.getHandoverFrom(),
                 WireEnums.REMEMBERED.fromWire("commit_generation.remembered", message.getRemembered()),
                 message.getAtMillis(),
-                Retention.of(message.getKeptMembersList(), message.getReleasedMembersList()));
+                Retention.of(
+                        message.getKeptMembersList(),
+                        message.getReleasedMembersList(),
+                        message.getFailedMembersList()));
     }
 
     /** Rejects unknown fields. Ignoring a field from a newer version would make this node compute a different state. */

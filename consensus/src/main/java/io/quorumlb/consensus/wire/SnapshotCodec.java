@@ -8,7 +8,6 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.SlotHashing;
-import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
 import io.quorumlb.consensus.pool.Retention;
@@ -58,7 +57,7 @@ public final class SnapshotCodec {
                         SnapshotEmptyPool.newBuilder().setPoolId(pool).setSince(generation)));
         message.addAllMovedGateways(EntryCodec.toWire(state.movedGateways()));
         OwnershipCodec.toWire(state.ownership(), message);
-        message.setConnectionTag(state.handovers().tag());
+        HandoverCodec.toWire(state.handovers(), message);
         OriginCodec.toWire(state.requests(), message);
         message.addAllTimers(TimersCodec.toWire(state.timers()));
         message.addAllRevisions(RevisionCodec.toWire(state.revisions()));
@@ -107,7 +106,7 @@ public final class SnapshotCodec {
                 featureLevel,
                 RevisionCodec.fromWire(message.getRevisionsList()),
                 OwnershipCodec.fromWire(message),
-                new Handovers(message.getConnectionTag()));
+                HandoverCodec.fromWire(message));
     }
 
     /** Decodes objects and indexes them by ID; rejects duplicate IDs. */
@@ -118,7 +117,7 @@ public final class SnapshotCodec {
         return objects;
     }
 
-    private static <T> void put(SortedMap<Integer, T> objects, String field, int id, T object) {
+    static <T> void put(SortedMap<Integer, T> objects, String field, int id, T object) {
         if (objects.putIfAbsent(id, object) != null) {
             throw new IllegalArgumentException("snapshot.%s has id %d twice".formatted(field, id));
         }
@@ -210,16 +209,28 @@ public final class SnapshotCodec {
                 .setRemembered(WireEnums.REMEMBERED.toWire(generation.remembered()))
                 .setCommittedMillis(generation.committedMillis())
                 .addAllKeptMembers(generation.retention().kept())
-                .addAllReleasedMembers(generation.retention().released());
+                .addAllReleasedMembers(generation.retention().released())
+                .addAllFailedMembers(generation.retention().failed());
         generation.evidence().forEach(evidence -> message.addEvidence(GuardCodec.toWire(evidence)));
-        generation
-                .members()
-                .forEach(member -> message.addMembers(SnapshotTableMember.newBuilder()
-                        .setId(member.id())
-                        .setAddress(member.key().toString())
-                        .setWeight(member.weight())
-                        .setEffectiveWeight(member.effectiveWeight())));
+        generation.members().forEach(member -> message.addMembers(toWire(member)));
         return message.build();
+    }
+
+    static SnapshotTableMember toWire(TableMember member) {
+        return SnapshotTableMember.newBuilder()
+                .setId(member.id())
+                .setAddress(member.key().toString())
+                .setWeight(member.weight())
+                .setEffectiveWeight(member.effectiveWeight())
+                .build();
+    }
+
+    static TableMember fromWire(String field, SnapshotTableMember member) {
+        return new TableMember(
+                member.getId(),
+                WireField.parse(field + ".address", member.getAddress(), MemberKey::parse),
+                member.getWeight(),
+                member.getEffectiveWeight());
     }
 
     private static PoolGeneration fromWire(SnapshotGeneration message) {
@@ -230,12 +241,7 @@ public final class SnapshotCodec {
                 WireEnums.HASH_ALGORITHM.fromWire("snapshot.generations.algorithm", message.getAlgorithm()),
                 WireField.number("snapshot.generations.slots", message.getSlots()),
                 message.getMembersList().stream()
-                        .map(member -> new TableMember(
-                                member.getId(),
-                                WireField.parse(
-                                        "snapshot.generations.members.address", member.getAddress(), MemberKey::parse),
-                                member.getWeight(),
-                                member.getEffectiveWeight()))
+                        .map(member -> fromWire("snapshot.generations.members", member))
                         .toList(),
                 WireField.digest("snapshot.generations.expected_digest", message.getExpectedDigest()),
                 message.getReason(),
@@ -245,6 +251,9 @@ public final class SnapshotCodec {
                 WireField.number("snapshot.generations.handover_from", message.getHandoverFrom()),
                 WireEnums.REMEMBERED.fromWire("snapshot.generations.remembered", message.getRemembered()),
                 message.getCommittedMillis(),
-                Retention.of(message.getKeptMembersList(), message.getReleasedMembersList()));
+                Retention.of(
+                        message.getKeptMembersList(),
+                        message.getReleasedMembersList(),
+                        message.getFailedMembersList()));
     }
 }

@@ -97,7 +97,20 @@ public final class RandomCommands {
             case Command.UpdateMember _ when owning.nextInt(6) == 0 -> ownership(state);
             case Command.UpdatePool _
             when tracking.nextInt(4) == 0 -> new Command.SetConnectionTag(tracking.nextLong());
+            case Command.CommitGeneration commit
+            when state.connectionTag().isPresent() && tracking.nextInt(4) == 0 -> handover(state, commit);
             default -> command;
+        };
+    }
+
+    private Command handover(ClusterState state, Command.CommitGeneration commit) {
+        long revision = state.handovers().revision() - tracking.nextInt(2);
+        return switch (tracking.nextInt(5)) {
+            case 0 -> new Command.EndLearning(revision);
+            case 1 ->
+                new Command.EndHandovers(new TreeSet<>(state.model().pools().keySet()), revision);
+            case 2 -> new Command.RecordUnconfirmed(new TreeSet<>(List.of(new NodeId("n" + tracking.nextInt(1, 4)))));
+            default -> new Command.TrackSlots(commit);
         };
     }
 

@@ -10,7 +10,9 @@ import io.quorumlb.node.core.health.MaintenanceWithdrawal;
 import io.quorumlb.node.core.health.ProbeScheduler;
 import io.quorumlb.node.core.health.ServiceReadiness;
 import io.quorumlb.node.core.install.FlowReconciler;
+import io.quorumlb.node.core.install.HandoverWatch;
 import io.quorumlb.node.core.install.HashFingerprint;
+import io.quorumlb.node.core.leader.ConnectionTagChoice;
 import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
 import io.quorumlb.node.core.leader.GenerationProposer;
 import io.quorumlb.node.core.leader.HandoverEnds;
@@ -19,6 +21,7 @@ import io.quorumlb.node.core.leader.MembershipChanges;
 import io.quorumlb.node.core.leader.PoolUpgrades;
 import io.quorumlb.node.core.leader.ServiceGrants;
 import io.quorumlb.node.core.leader.SlotFunctionChoice;
+import io.quorumlb.node.core.leader.TrackingEnds;
 import io.quorumlb.node.core.network.AddressRedirects;
 import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.NetworkPolling;
@@ -60,16 +63,18 @@ enum StepPhase {
     /**
      * Proposes Raft entries on the leader; followers only update the history that they would need as leader. A pool
      * has one proposal in flight, so planning, which handles health and configuration, comes before pool upgrades and
-     * handovers. Pool upgrades share the timer that the handover task resets. The datapath probe precedes the gateway
+     * handovers. Pool upgrades and tracking share the timer that the handover task resets. The datapath probe precedes the gateway
      * assignment, which uses its list of silent nodes and updates the ratings for the VIP assignment.
      */
     PROPOSE(
             new Task("member timers", ReplicatedClockDriver::tick),
             new Task("planning", GenerationProposer::tick),
             new Task("pool upgrade", PoolUpgrades::tick),
+            new Task("tracking", TrackingEnds::tick),
             new Task("handover", HandoverEnds::tick),
             new Task("service grants", ServiceGrants::tick),
             new Task("feature level", FeatureLevelUpgrade::tick),
+            new Task("connection tag", ConnectionTagChoice::tick),
             new Task("membership", MembershipChanges::tick),
             new Task("slot function choice", SlotFunctionChoice::tick),
             new Task("datapath probe", PeerPathProbe::tick),
@@ -80,7 +85,10 @@ enum StepPhase {
      * Brings the switch to the committed state. The fingerprint comes first, because no flow is installed until it is
      * accepted.
      */
-    PROGRAM(new Task("hash fingerprint", HashFingerprint::tick), new Task("flow installation", FlowReconciler::tick)),
+    PROGRAM(
+            new Task("hash fingerprint", HashFingerprint::tick),
+            new Task("flow installation", FlowReconciler::tick),
+            new Task("handover watch", HandoverWatch::tick)),
 
     /**
      * Attracts or diverts traffic. It follows {@link #PROGRAM}, because a node advertises gateways and routes only for

@@ -129,7 +129,8 @@ class DigestAgreementTest {
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
-                false);
+                false,
+                0);
         var report = new NodeReport(
                 own.leadership(),
                 1,

@@ -267,6 +267,7 @@ public final class ReportCodec {
                 .setFailOpenDigest(report.failOpen().map(Digest::hex).orElse(""))
                 .setComingDigest(report.upgradeDigest().map(Digest::hex).orElse(""))
                 .setOlderConnections(report.hasOlderConnections())
+                .setHandoverRevision(report.handoverRevision())
                 .build();
     }
 
@@ -294,6 +295,7 @@ public final class ReportCodec {
                         .toList(),
                 WireField.digest("report.pools.fail_open_digest", message.getFailOpenDigest()),
                 WireField.digest("report.pools.coming_digest", message.getComingDigest()),
-                message.getOlderConnections());
+                message.getOlderConnections(),
+                WireField.number("report.pools.handover_revision", message.getHandoverRevision()));
     }
 }

@@ -47,7 +47,8 @@ final class SampleReports {
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
-                false);
+                false,
+                0);
         var peers = new TreeMap<>(Map.of(new NodeId("n2"), Duration.ofMillis(250)));
         return new NodeReport(
                 leadership,

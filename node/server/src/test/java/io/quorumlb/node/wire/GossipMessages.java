@@ -272,7 +272,8 @@ public final class GossipMessages {
                 holds(random),
                 digest(random),
                 digest(random),
-                random.nextBoolean());
+                random.nextBoolean(),
+                count(random));
     }
 
     private static SortedMap<NodeId, Duration> peers(RandomGenerator random) {

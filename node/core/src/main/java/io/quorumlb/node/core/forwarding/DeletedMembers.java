@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
@@ -29,10 +30,11 @@ final class DeletedMembers {
     private DeletedMembers() {}
 
     /** Returns the pools without the deleted members whose replies are indistinguishable from another member's. */
-    static List<ServedPool> withoutConflicts(Model model, Collection<ServedPool> pools) {
+    static List<ServedPool> withoutConflicts(ClusterState cluster, Collection<ServedPool> pools) {
+        Model model = cluster.model();
         boolean none =
                 pools.stream().flatMap(pool -> pool.members().stream()).allMatch(member -> isConfigured(model, member));
-        return none ? List.copyOf(pools) : filtered(model, pools);
+        return none ? List.copyOf(pools) : filtered(cluster, pools);
     }
 
     private static boolean isConfigured(Model model, ServedMember member) {
@@ -40,7 +42,8 @@ final class DeletedMembers {
         return configured != null && !configured.retired();
     }
 
-    private static List<ServedPool> filtered(Model model, Collection<ServedPool> pools) {
+    private static List<ServedPool> filtered(ClusterState cluster, Collection<ServedPool> pools) {
+        Model model = cluster.model();
         SortedSet<IpAddress> addresses = pools.stream()
                 .flatMap(pool -> pool.members().stream())
                 .filter(member -> !isConfigured(model, member))
@@ -49,14 +52,14 @@ final class DeletedMembers {
         SortedMap<IpAddress, ReplyKeyIndex> taken = new TreeMap<>();
         for (Member member : model.members().values()) {
             if (!member.retired() && addresses.contains(member.key().address())) {
-                keys(model, member.poolId(), member)
+                keys(cluster, member.poolId(), member)
                         .forEach(at(taken, member.key().address())::add);
             }
         }
         return pools.stream()
                 .map(pool -> pool.with(pool.members().stream()
                         .filter(member -> isConfigured(model, member)
-                                || tryClaimReplyKeys(model, pool, member, at(taken, member.address())))
+                                || tryClaimReplyKeys(cluster, pool, member, at(taken, member.address())))
                         .toList()))
                 .toList();
     }
@@ -69,8 +72,9 @@ final class DeletedMembers {
      * Claims the reply keys of a deleted member. Returns false, and claims nothing, if they conflict with another
      * member's.
      */
-    private static boolean tryClaimReplyKeys(Model model, ServedPool pool, ServedMember member, ReplyKeyIndex taken) {
-        boolean otherFamily = model.listenersReaching(pool.id()).stream()
+    private static boolean tryClaimReplyKeys(
+            ClusterState cluster, ServedPool pool, ServedMember member, ReplyKeyIndex taken) {
+        boolean otherFamily = cluster.listenersReaching(pool.id()).stream()
                 .anyMatch(
                         listener -> listener.vip().family() != member.address().family());
         var departed = new Member(
@@ -81,7 +85,7 @@ final class DeletedMembers {
                 new MemberKey(member.address(), member.port()),
                 0,
                 AdminState.RETIRED);
-        List<ReplyKey> own = keys(model, pool.id(), departed);
+        List<ReplyKey> own = keys(cluster, pool.id(), departed);
         if (otherFamily
                 || own.stream()
                         .anyMatch(key ->
@@ -98,12 +102,12 @@ final class DeletedMembers {
     }
 
     /** Only NAT matches replies by the member's address and port, so the other modes have no keys. */
-    private static List<ReplyKey> keys(Model model, int poolId, Member member) {
+    private static List<ReplyKey> keys(ClusterState cluster, int poolId, Member member) {
         List<ReplyKey> keys = new ArrayList<>();
-        if (model.forwardingOf(poolId) != Forwarding.NAT) {
+        if (cluster.model().forwardingOf(poolId) != Forwarding.NAT) {
             return keys;
         }
-        for (Listener listener : model.listenersReaching(poolId)) {
+        for (Listener listener : cluster.listenersReaching(poolId)) {
             keys.add(new ReplyKey(listener, member));
         }
         return keys;

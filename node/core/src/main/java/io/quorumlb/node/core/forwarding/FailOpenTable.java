@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.pool.ListenerWayChange;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.TableCache;
 import io.quorumlb.maglev.PoolDefinition;
@@ -19,14 +20,18 @@ final class FailOpenTable {
     private FailOpenTable() {}
 
     /**
-     * Returns the table; empty if no listener of the pool fails open or the weights yield no table.
+     * Returns the table; empty if no listener fails open now or on its previous way, or the weights yield no table.
      *
      * @param generation supplies the members, weights and slot count
      * @param before the pool as served so far; its table is reused if unchanged, because building is expensive
      */
     static Optional<SlotTable> table(ClusterState cluster, PoolGeneration generation, Optional<ServedPool> before) {
         boolean needed = cluster.model().listenersOf(generation.poolId()).stream()
-                .anyMatch(listener -> listener.whenEmpty() instanceof EmptyPolicy.FailOpen);
+                        .anyMatch(listener -> listener.whenEmpty() instanceof EmptyPolicy.FailOpen)
+                || cluster.listenerOrder(generation.poolId()).stream()
+                        .flatMap(listener -> cluster.handovers().listeners().find(listener).stream())
+                        .map(ListenerWayChange::previous)
+                        .anyMatch(way -> way.failOpen() && way.pool() == generation.poolId());
         if (!needed) {
             return Optional.empty();
         }

@@ -80,7 +80,8 @@ public final class SwitchIntents {
                     BuiltTable table = old.filter(known -> known.generation().equals(generation.get()))
                             .orElseGet(() ->
                                     BuiltTable.of(step.log.cluster().history().getOrDefault(poolId, List.of())))
-                            .withUpgrade(pool.upgrade());
+                            .withUpgrade(pool.upgrade())
+                            .withDeleted(step.log.cluster());
                     Optional<ServedPool> before = Optional.ofNullable(serving.get(poolId));
                     ServedPool now = served(step, table, before, installedMacs);
                     if (table.asExpected() && withoutMac(now, table).isEmpty() && !before.equals(Optional.of(now))) {
@@ -122,7 +123,7 @@ public final class SwitchIntents {
             Optional<ServedPool> before,
             SortedMap<Integer, MacAddress> installedMacs) {
         PoolGeneration generation = table.generation();
-        SortedMap<Integer, TableMember> deleted = table.previousOwners().deleted();
+        SortedMap<Integer, TableMember> deleted = table.deleted();
         List<TableMember> retired = generation.members().stream()
                 .filter(member -> !deleted.containsKey(member.id()) && isRetired(step, member))
                 .toList();
@@ -132,6 +133,7 @@ public final class SwitchIntents {
                         deleted.values().stream())
                 .map(member -> member(step, member, before, installedMacs))
                 .toList();
+        boolean tracked = step.log.cluster().usesConnectionTable(generation.poolId());
         return new ServedPool(
                 generation.poolId(),
                 generation.number(),
@@ -140,9 +142,9 @@ public final class SwitchIntents {
                 members,
                 FailOpenTable.table(step.log.cluster(), generation, before),
                 step.log.cluster().empty(generation.poolId()) ? PoolStatus.EMPTY : PoolStatus.SERVING,
-                Optional.of(handover(table, retired)),
+                tracked ? Optional.empty() : Optional.of(handover(table, retired)),
                 step.log.cluster().model().forwardingOf(generation.poolId()),
-                Optional.empty());
+                tracked ? Optional.of(TrackingIntents.pool(step.log.cluster(), generation)) : Optional.empty());
     }
 
     /**
@@ -254,7 +256,7 @@ public final class SwitchIntents {
                 .ifPresent(mac -> nextHops.put(family, mac)));
         // Includes listeners whose pool cannot be served yet: it may still forward with the flows found in the switch.
         List<ServedListener> listeners = step.log.cluster().model().listeners().values().stream()
-                .map(listener -> served(step.log.cluster().model(), listener))
+                .map(listener -> served(step, listener))
                 .toList();
         return Optional.of(new SwitchIntent(
                 uplink.get(),
@@ -262,7 +264,7 @@ public final class SwitchIntents {
                 segments,
                 listeners,
                 DeletedMembers.withoutConflicts(
-                        step.log.cluster().model(), step.datapath.serving().values()),
+                        step.log.cluster(), step.datapath.serving().values()),
                 new TreeSet<>(routers.values()),
                 step.log.cluster().slotFunction(),
                 step.settings.datapath(),
@@ -272,7 +274,8 @@ public final class SwitchIntents {
                 ReplicationPaths.desired(step, segments)));
     }
 
-    private static ServedListener served(Model model, Listener listener) {
+    private static ServedListener served(StepContext step, Listener listener) {
+        Model model = step.log.cluster().model();
         return new ServedListener(
                 listener.id(),
                 listener.poolId(),
@@ -284,7 +287,7 @@ public final class SwitchIntents {
                 listener.affinity() == Affinity.REMEMBERED,
                 listener.connectionRate(),
                 model.forwardingOf(listener.poolId()),
-                Optional.empty());
+                TrackingIntents.listener(step.log.cluster(), listener, step.datapath.serving()));
     }
 
     /** Returns the attachment's ports and addresses; empty while the switch or the kernel lacks them. */

@@ -26,10 +26,10 @@ public final class VipProbePaths {
     private VipProbePaths() {}
 
     /** Returns the VIPs at which a pool's members are probed; none if they are probed at their own address. */
-    public static SortedSet<IpAddress> vips(Model model, Pool pool) {
+    public static SortedSet<IpAddress> vips(ClusterState cluster, Pool pool) {
         SortedSet<IpAddress> vips = new TreeSet<>();
         if (pool.probesVips()) {
-            model.listenersReaching(pool.id()).forEach(listener -> vips.add(listener.vip()));
+            cluster.listenersReaching(pool.id()).forEach(listener -> vips.add(listener.vip()));
         }
         return vips;
     }
@@ -43,7 +43,7 @@ public final class VipProbePaths {
         Model model = step.log.cluster().model();
         SortedSet<VipProbes.Path> paths = new TreeSet<>();
         for (Pool pool : model.pools().values()) {
-            SortedSet<IpAddress> vips = vips(model, pool);
+            SortedSet<IpAddress> vips = vips(step.log.cluster(), pool);
             for (Member member : vips.isEmpty() ? List.<Member>of() : model.presentMembersOf(pool.id())) {
                 model.segments()
                         .find(member.segmentId())

@@ -19,7 +19,7 @@ final class DeletedMemberProbes {
         IdMap<Member> members = IdMap.empty();
         if (step.log.cluster().featureLevel() >= RetentionRules.LEVEL) {
             for (BuiltTable table : step.datapath.built().values()) {
-                for (TableMember deleted : table.previousOwners().deleted().values()) {
+                for (TableMember deleted : table.deleted().values()) {
                     Optional<Member> member = member(step, table.generation().poolId(), deleted);
                     members = member.isPresent() ? members.with(deleted.id(), member.get()) : members;
                 }

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.health;
 
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
@@ -39,7 +40,7 @@ record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
      */
     static Optional<ProbeRoute> to(StepContext step, Member member, IpAddress source) {
         Model model = step.log.cluster().model();
-        SortedSet<IpAddress> vips = vips(model, member);
+        SortedSet<IpAddress> vips = vips(step.log.cluster(), member);
         Optional<Segment> segment = model.segments().find(member.segmentId());
         Optional<MacAddress> mac =
                 vips.isEmpty() ? Optional.empty() : segment.flatMap(found -> VipProbePaths.mac(step, found, member));
@@ -58,7 +59,7 @@ record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
         return !result.success()
                 || model.members()
                         .find(memberId)
-                        .filter(member -> !vips(model, member).isEmpty())
+                        .filter(member -> !vips(step.log.cluster(), member).isEmpty())
                         .flatMap(member -> model.segments()
                                 .find(member.segmentId())
                                 .filter(segment ->
@@ -66,12 +67,13 @@ record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
                         .isEmpty();
     }
 
-    private static SortedSet<IpAddress> vips(Model model, Member member) {
-        return model.pools()
+    private static SortedSet<IpAddress> vips(ClusterState cluster, Member member) {
+        return cluster.model()
+                .pools()
                 .find(member.poolId())
                 // The switch has no paths to the VIPs of a deleted member.
                 .filter(_ -> !member.retired())
-                .map(pool -> VipProbePaths.vips(model, pool))
+                .map(pool -> VipProbePaths.vips(cluster, pool))
                 .orElseGet(TreeSet::new);
     }
 

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Accumulates the switch's flow counters. This adds no load on the switch, because the audit dumps all flows anyway.
@@ -51,9 +50,9 @@ public final class TrafficCounters {
             case FlowCounterKey.Received(int listener) -> model.listeners().containsKey(listener);
             case FlowCounterKey.Forwarded(int listener, int member) ->
                 model.listeners().containsKey(listener) && present(model, member);
-            case FlowCounterKey.Replied(var reply) -> listener(model, reply).isPresent();
+            case FlowCounterKey.Replied(var reply) -> listener(cluster, reply).isPresent();
             case FlowCounterKey.Returned(int member, var reply) ->
-                present(model, member) && listener(model, reply).isPresent();
+                present(model, member) && listener(cluster, reply).isPresent();
             case FlowCounterKey.Echoed _ -> true;
             case FlowCounterKey.Older _ -> false;
             case FlowCounterKey.Heard(int member) -> mayLeave(cluster, member);
@@ -74,8 +73,7 @@ public final class TrafficCounters {
                 .find(memberId)
                 .filter(member ->
                         !member.retired() && cluster.model().forwardingOf(member.poolId()) != Forwarding.SOURCE_NAT)
-                .flatMap(member -> cluster.generation(member.poolId()))
-                .filter(generation -> generation.handoverFrom() > 0)
+                .filter(member -> cluster.isInHandover(member.poolId()))
                 .isPresent();
     }
 
@@ -87,10 +85,10 @@ public final class TrafficCounters {
     }
 
     /** Returns the listener that matches the reply flow; of nested port ranges, the narrowest. */
-    private static Optional<Listener> listener(Model model, FlowCounterKey.Reply reply) {
-        return model.listeners().values().stream()
-                .filter(listener -> poolsOf(model, listener).contains(reply.poolId())
-                        && listener.vip().equals(reply.vip())
+    private static Optional<Listener> listener(ClusterState cluster, FlowCounterKey.Reply reply) {
+        return cluster.model().listeners().values().stream()
+                .filter(listener -> listener.vip().equals(reply.vip())
+                        && cluster.poolsReachedBy(listener).contains(reply.poolId())
                         && matchesReply(listener.traffic(), reply))
                 .min(Comparator.comparingInt(
                         listener -> listener.traffic().ports().last()
@@ -134,12 +132,12 @@ public final class TrafficCounters {
             switch (counted) {
                 case FlowCounterKey.Replied(var reply) ->
                     listeners
-                            .computeIfAbsent(reply, missing -> listener(model, missing))
+                            .computeIfAbsent(reply, missing -> listener(cluster, missing))
                             .ifPresent(listener ->
                                     answered.merge(listener.id(), counters.rated(counted), RatedCount::plus));
                 case FlowCounterKey.Returned(int member, var reply) ->
                     listeners
-                            .computeIfAbsent(reply, missing -> listener(model, missing))
+                            .computeIfAbsent(reply, missing -> listener(cluster, missing))
                             .ifPresent(listener -> returned.merge(
                                     new Pair(listener.id(), member), counters.rated(counted), RatedCount::plus));
                 case FlowCounterKey.Dropped drop ->
@@ -166,7 +164,7 @@ public final class TrafficCounters {
                     answered.getOrDefault(listener.id(), RatedCount.ZERO));
             ofListeners.add(new OfListener(listener, both.received(), both.returned()));
             ofVips.merge(listener.vip(), both, OfVip::plus);
-            for (int pool : poolsOf(model, listener)) {
+            for (int pool : cluster.poolsReachedBy(listener)) {
                 for (Member member : model.presentMembersOf(pool)) {
                     ofMembers.add(new OfMember(
                             listener,
@@ -204,12 +202,6 @@ public final class TrafficCounters {
                         - counters.rated(new FlowCounterKey.Ended(member))
                                 .total()
                                 .packets());
-    }
-
-    /** Returns the pools to which a listener may forward: its own pool and its fallback pool. */
-    private static List<Integer> poolsOf(Model model, Listener listener) {
-        return Stream.concat(Stream.of(listener.poolId()), model.fallbackOf(listener).map(Pool::id).stream())
-                .toList();
     }
 
     private static String pool(Model model, int poolId) {

@@ -146,14 +146,17 @@ public final class GenerationProposer {
         var planned = planned(step.state(), pool, observations, step.now);
         recordHolds(step, pool, Optional.of(planned), planned.plan().holds());
         if (proposable(step, pool, planned) instanceof Plan.Commit commit && !isFirstAndEarly(step, commit)) {
-            var command = duringStart(step, pool, commit.command())
-                    .withEvidence(EvidenceCollector.collect(
-                            commit.byHealth(),
-                            observations::of,
-                            step.settings.voters(),
-                            pool.monitor(),
-                            (observer, member) ->
-                                    step.planning.member(member, step.now).since(observer, step.now)));
+            Command.CommitGeneration adjusted = duringStart(step, pool, commit.command());
+            if (!ChangePreparation.isUrgent(step.log.cluster(), commit)
+                    && !ChangePreparation.advance(step, pool, adjusted)) {
+                return;
+            }
+            var command = adjusted.withEvidence(EvidenceCollector.collect(
+                    commit.byHealth(),
+                    observations::of,
+                    step.settings.voters(),
+                    pool.monitor(),
+                    (observer, member) -> step.planning.member(member, step.now).since(observer, step.now)));
             propose(
                     step,
                     pool,

@@ -71,7 +71,8 @@ public final class PoolUpgrades {
                 upgrade.slots());
         // Commits only the exact table that all nodes built.
         if (built(state, pool, step.now).values().stream()
-                .allMatch(plan.command().expected()::equals)) {
+                        .allMatch(plan.command().expected()::equals)
+                && ChangePreparation.advance(step, pool, plan.command())) {
             GenerationProposer.propose(
                     step, pool, plan.command(), plan.movement().moved(), plan.brokenSlots());
         }

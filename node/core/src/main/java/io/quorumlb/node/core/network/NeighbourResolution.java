@@ -101,7 +101,7 @@ public final class NeighbourResolution {
     private static SortedSet<NeighbourKey> deleted(StepContext step) {
         SortedSet<NeighbourKey> keys = new TreeSet<>();
         for (BuiltTable table : step.datapath.built().values()) {
-            for (TableMember member : table.previousOwners().deleted().values()) {
+            for (TableMember member : table.deleted().values()) {
                 IpAddress address = member.key().address();
                 step.log.cluster().model().segments().values().stream()
                         .filter(segment -> segment.contains(address))

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.IpAddress;
@@ -43,7 +44,7 @@ public final class ReportBuilder {
     /** Keeps the report small on an interface with many addresses. */
     private static final int UPLINK_ADDRESSES_MAX = 64;
 
-    /** A connection that is idle for longer does not prolong a handover. */
+    /** A connection that is idle for longer does not prolong a handover of the released flows. */
     private static final Duration SILENCE = Duration.ofHours(1);
 
     private ReportBuilder() {}
@@ -176,13 +177,19 @@ public final class ReportBuilder {
                 state.planning().pool(pool.id()).holds(),
                 Optional.ofNullable(datapath.dump().installed().get(SlotSets.failOpen(pool.id()))),
                 built.flatMap(BuiltTable::upgradeTable).map(BuiltTable.UpgradeTable::digest),
-                generation.filter(it -> it.handoverFrom() > 0).isPresent() && hasOlderConnections(state, pool, now));
+                hasOlderConnections(state, pool, now),
+                datapath.handovers().installedRevision(pool.id()));
     }
 
     private static boolean hasOlderConnections(NodeState state, Pool pool, MonotonicTime now) {
-        return Optional.ofNullable(state.counters().olderActiveAt().get(pool.id()))
-                .filter(activeAt -> now.since(activeAt).compareTo(SILENCE) >= 0)
-                .isEmpty();
+        PoolHandover handover = state.cluster().handovers().pools().get(pool.id());
+        if (handover != null) {
+            return !state.datapath().handovers().isQuiet(pool.id(), handover);
+        }
+        return state.cluster().isInHandover(pool.id())
+                && Optional.ofNullable(state.counters().olderActiveAt().get(pool.id()))
+                        .filter(activeAt -> now.since(activeAt).compareTo(SILENCE) >= 0)
+                        .isEmpty();
     }
 
     private static InstallState installState(

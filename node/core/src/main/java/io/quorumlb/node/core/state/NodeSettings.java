@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.state;
 
 import io.quorumlb.consensus.machine.ClusterNodes;
+import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
@@ -11,6 +12,7 @@ import io.quorumlb.ovs.flow.DatapathType;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -35,6 +37,8 @@ import java.util.stream.Stream;
  * @param identity distinguishes a recovered or restored cluster from its predecessor of the same name; empty if there
  *     was none
  * @param bgp true if the node announces routes through BIRD; without it the node serves only owned VIPs
+ * @param tagProposal the random tag that this node proposes as the leader of a cluster without one; empty to keep the
+ *     released flows
  */
 @RecordBuilder
 public record NodeSettings(
@@ -51,7 +55,8 @@ public record NodeSettings(
         ConntrackZones conntrackZones,
         String disk,
         String identity,
-        boolean bgp)
+        boolean bgp,
+        Optional<Command.SetConnectionTag> tagProposal)
         implements NodeSettingsBuilder.With {
     public NodeSettings {
         nextHops = Collections.unmodifiableSortedMap(new TreeMap<>(nextHops));
@@ -86,7 +91,8 @@ public record NodeSettings(
                 new ConntrackZones.ByPoolId(),
                 "",
                 "",
-                true);
+                true,
+                Optional.empty());
         if (!voters.contains(self)) {
             throw new IllegalArgumentException(
                     "node '%s' is not in the cluster's node list %s".formatted(self, voters));
@@ -97,6 +103,15 @@ public record NodeSettings(
     public NodeSettings withCommittedMembership(ClusterNodes committed) {
         ClusterMembership present = membership.withCommitted(committed);
         return present.equals(membership) ? this : withMembership(present);
+    }
+
+    /**
+     * Returns these settings with a proposal for the connection tag.
+     *
+     * @param random the number that an off-link sender must not be able to guess
+     */
+    public NodeSettings withRandomTag(long random) {
+        return withTagProposal(Optional.of(new Command.SetConnectionTag(random == 0 ? 1 : random)));
     }
 
     /** Returns the distinct attachments, the uplink first. */

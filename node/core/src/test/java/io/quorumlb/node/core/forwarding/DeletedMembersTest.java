@@ -70,14 +70,14 @@ class DeletedMembersTest {
     @Test
     void whatIsConfiguredStays() {
         var pools = List.of(pool(ClusterFixture.WEB, member(1, "10.20.0.2:8080"), member(2, "10.30.0.2:8080")));
-        assertEquals(pools, DeletedMembers.withoutConflicts(model(), pools));
+        assertEquals(pools, DeletedMembers.withoutConflicts(log.state(), pools));
     }
 
     @Test
     void aDepartedMemberServesOnWhileNobodyHasItsReplies() {
         log.operator(new Command.DeleteMember("web", "be1"));
         var pools = List.of(pool(ClusterFixture.WEB, member(1, "10.20.0.2:8080"), member(2, "10.30.0.2:8080")));
-        assertEquals(List.of(1, 2), ids(DeletedMembers.withoutConflicts(model(), pools)));
+        assertEquals(List.of(1, 2), ids(DeletedMembers.withoutConflicts(log.state(), pools)));
     }
 
     @Test
@@ -90,7 +90,7 @@ class DeletedMembersTest {
         var pools = List.of(
                 pool(ClusterFixture.WEB, member(1, "10.20.0.2:8080"), member(2, "10.30.0.2:8080")),
                 pool(API, member(created, "10.20.0.2:9000")));
-        assertEquals(List.of(2, created), ids(DeletedMembers.withoutConflicts(model(), pools)));
+        assertEquals(List.of(2, created), ids(DeletedMembers.withoutConflicts(log.state(), pools)));
     }
 
     @Test
@@ -100,7 +100,7 @@ class DeletedMembersTest {
                 "web", "p2", new Member(0, 0, 0, "be1", MemberKey.parse("10.20.0.2:8080"), 1, AdminState.ENABLED)));
         int created = model().member(ClusterFixture.WEB, "be1").orElseThrow().id();
         var pools = List.of(pool(ClusterFixture.WEB, member(1, "10.20.0.2:8080"), member(created, "10.20.0.2:8080")));
-        assertEquals(List.of(1, created), ids(DeletedMembers.withoutConflicts(model(), pools)));
+        assertEquals(List.of(1, created), ids(DeletedMembers.withoutConflicts(log.state(), pools)));
     }
 
     @Test
@@ -108,13 +108,13 @@ class DeletedMembersTest {
         listener("api", "api", "10.99.0.20", Traffic.port(Protocol.TCP, 80));
         var pools = List.of(
                 pool(ClusterFixture.WEB, member(91, "10.20.0.9:8080")), pool(API, member(92, "10.20.0.9:8080")));
-        assertEquals(List.of(91), ids(DeletedMembers.withoutConflicts(model(), pools)));
+        assertEquals(List.of(91), ids(DeletedMembers.withoutConflicts(log.state(), pools)));
     }
 
     @Test
     void oneOfAnotherVersionOfIpHasNoPlace() {
         listener("api", "api", "2001:db8::20", new Traffic.Everything());
         var pools = List.of(pool(API, member(92, "10.20.0.9:8080")));
-        assertEquals(List.of(), ids(DeletedMembers.withoutConflicts(model(), pools)));
+        assertEquals(List.of(), ids(DeletedMembers.withoutConflicts(log.state(), pools)));
     }
 }

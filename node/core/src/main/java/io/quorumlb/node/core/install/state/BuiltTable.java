@@ -1,13 +1,16 @@
 package io.quorumlb.node.core.install.state;
 
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PreviousOwners;
 import io.quorumlb.consensus.pool.TableCache;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.SlotTable;
+import io.quorumlb.maglev.TableMember;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * The slot table of a generation, cached so that it is built once.
@@ -15,7 +18,8 @@ import java.util.Optional;
  * @param generation the source generation
  * @param table the table
  * @param digest its digest
- * @param previousOwners the previous slot owners, which keep older connections
+ * @param previousOwners the previous slot owners in a handover of the released flows
+ * @param deleted the deleted members that keep their connections in a handover of either kind, by ID
  * @param upgradeTable the table for the pool's pending upgrade, if any
  */
 public record BuiltTable(
@@ -23,6 +27,7 @@ public record BuiltTable(
         SlotTable table,
         Digest digest,
         PreviousOwners previousOwners,
+        SortedMap<Integer, TableMember> deleted,
         Optional<UpgradeTable> upgradeTable) {
     /**
      * A table that is built alongside the current one and not in use yet.
@@ -37,14 +42,23 @@ public record BuiltTable(
     public static BuiltTable of(List<PoolGeneration> generations) {
         PoolGeneration generation = generations.getLast();
         SlotTable table = generation.build();
-        return new BuiltTable(generation, table, table.digest(), PreviousOwners.of(generations), Optional.empty());
+        PreviousOwners previous = PreviousOwners.of(generations);
+        return new BuiltTable(generation, table, table.digest(), previous, previous.deleted(), Optional.empty());
+    }
+
+    /** Returns a copy with the deleted members of the pool's handover in the connection table, if it uses that. */
+    public BuiltTable withDeleted(ClusterState cluster) {
+        SortedMap<Integer, TableMember> committed = cluster.deletedMembers(generation.poolId());
+        return !cluster.usesConnectionTable(generation.poolId()) || committed.equals(deleted)
+                ? this
+                : new BuiltTable(generation, table, digest, previousOwners, committed, upgradeTable);
     }
 
     /** Returns a copy with the table for the given upgrade, which is rebuilt only if the upgrade changed. */
     public BuiltTable withUpgrade(Optional<PoolUpgrade> upgrade) {
         return upgradeTable.map(UpgradeTable::upgrade).equals(upgrade)
                 ? this
-                : new BuiltTable(generation, table, digest, previousOwners, upgrade.map(this::build));
+                : new BuiltTable(generation, table, digest, previousOwners, deleted, upgrade.map(this::build));
     }
 
     private UpgradeTable build(PoolUpgrade upgrade) {

@@ -30,6 +30,7 @@ import java.util.TreeMap;
  * @param outage the outage history
  * @param setup the OVSDB configuration
  * @param reconciledInputs the inputs of the last comparison, which stays valid while they are unchanged
+ * @param handovers the progress with the handovers in the connection table
  * @param quarantine the pools and listeners that a defect keeps from being installed
  */
 @RecordBuilder
@@ -44,6 +45,7 @@ public record SwitchState(
         SwitchOutage outage,
         SwitchSetup setup,
         Optional<ReconcileInputs> reconciledInputs,
+        HandoverWatchState handovers,
         Quarantine quarantine)
         implements SwitchStateBuilder.With {
     /**
@@ -96,6 +98,7 @@ public record SwitchState(
                 SwitchOutage.none(),
                 SwitchSetup.unknown(),
                 Optional.empty(),
+                HandoverWatchState.initial(now),
                 Quarantine.NONE);
     }
 

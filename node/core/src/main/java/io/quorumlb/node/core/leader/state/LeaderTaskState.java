@@ -22,7 +22,9 @@ import java.util.TreeSet;
  * @param noneServingSince the time since which no node in service announces; empty while one does
  * @param nextClusterSettingsCheck the next check of the settings that the cluster chooses itself: feature level and
  *     slot function
+ * @param nextTagProposal the earliest time of the next proposal of a connection tag
  * @param nextHandoverCheck the next check of connection handovers and pool upgrades
+ * @param learningSince the handover revisions that this leader has seen during UDP learning, with the time
  * @param leaderless the reachable nodes that report no leader, with the time since
  * @param steppedDownFor the nodes that were leaderless when this node last led; kept across terms until they receive
  *     the Raft log
@@ -35,11 +37,14 @@ public record LeaderTaskState(
         MonotonicTime blockedUntil,
         Optional<MonotonicTime> noneServingSince,
         MonotonicTime nextClusterSettingsCheck,
+        MonotonicTime nextTagProposal,
         MonotonicTime nextHandoverCheck,
+        SortedMap<Long, MonotonicTime> learningSince,
         SortedMap<NodeId, MonotonicTime> leaderless,
         SortedSet<NodeId> steppedDownFor)
         implements LeaderTaskStateBuilder.With {
     public LeaderTaskState {
+        learningSince = Collections.unmodifiableSortedMap(new TreeMap<>(learningSince));
         leaderless = Collections.unmodifiableSortedMap(new TreeMap<>(leaderless));
         steppedDownFor = Collections.unmodifiableSortedSet(new TreeSet<>(steppedDownFor));
     }
@@ -53,6 +58,8 @@ public record LeaderTaskState(
                 Optional.empty(),
                 now,
                 now,
+                now,
+                new TreeMap<>(),
                 new TreeMap<>(),
                 new TreeSet<>());
     }

@@ -28,6 +28,7 @@ import java.util.TreeMap;
  * @param appliedAt the time at which this process applied each retained generation
  * @param staleProposals the number of this node's proposals since the last generation that concurrent writes
  *     invalidated
+ * @param preparation step 1 of the planned change that this node last began as leader
  */
 @RecordBuilder
 public record PoolHistory(
@@ -39,7 +40,8 @@ public record PoolHistory(
         Optional<Planned> planned,
         Optional<MonotonicTime> monitorKnownAt,
         SortedMap<Long, MonotonicTime> appliedAt,
-        int staleProposals)
+        int staleProposals,
+        Optional<Preparation> preparation)
         implements PoolHistoryBuilder.With {
     /** The empty history. */
     static final PoolHistory NONE = new PoolHistory(
@@ -51,7 +53,8 @@ public record PoolHistory(
             Optional.empty(),
             Optional.empty(),
             new TreeMap<>(),
-            0);
+            0,
+            Optional.empty());
 
     /**
      * A member that went down.
@@ -60,6 +63,15 @@ public record PoolHistory(
      * @param at the time at which this node applied the change
      */
     public record RecentFailure(int weight, MonotonicTime at) {}
+
+    /**
+     * Step 1 of a planned change.
+     *
+     * @param generation the number of the generation that waits for it
+     * @param since the time of its first proposal
+     * @param retryAt the earliest time of another proposal
+     */
+    public record Preparation(long generation, MonotonicTime since, MonotonicTime retryAt) {}
 
     /**
      * A plan and its inputs.

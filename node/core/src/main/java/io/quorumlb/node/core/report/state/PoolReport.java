@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param failOpen the read-back digest of the fail-open table; empty if no listener needs one
  * @param upgradeDigest the digest of the table built for a pending upgrade; empty if there is none
  * @param hasOlderConnections true while connections that predate a handover may still be active
+ * @param handoverRevision the revision of the pool's handover that the switch has installed; 0 if there is none
  */
 public record PoolReport(
         int poolId,
@@ -31,7 +32,8 @@ public record PoolReport(
         List<Hold> holds,
         Optional<Digest> failOpen,
         Optional<Digest> upgradeDigest,
-        boolean hasOlderConnections) {
+        boolean hasOlderConnections,
+        long handoverRevision) {
     public PoolReport {
         holds = List.copyOf(holds);
     }

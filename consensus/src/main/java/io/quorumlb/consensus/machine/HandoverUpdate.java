@@ -1,0 +1,159 @@
+package io.quorumlb.consensus.machine;
+
+import io.quorumlb.consensus.model.IdMap;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.pool.Handovers;
+import io.quorumlb.consensus.pool.ListenerWayChange;
+import io.quorumlb.consensus.pool.PoolGeneration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Brings the handovers up to date after any command. It visits only the pools and listeners that the command changed,
+ * and the pools that listeners connect with them.
+ */
+final class HandoverUpdate {
+    private final ClusterState before;
+    private final ClusterState after;
+    private final SortedSet<Integer> pools;
+    private final SortedSet<Integer> listeners;
+    private final long millis;
+    private Handovers handovers;
+
+    private HandoverUpdate(ClusterState before, ClusterState after, SortedSet<Integer> pools) {
+        this.before = before;
+        this.after = after;
+        this.pools = pools;
+        this.listeners = new TreeSet<>(
+                after.model().listeners().changedSince(before.model().listeners()));
+        this.handovers = after.handovers();
+        this.millis = after.history().changedSince(before.history()).stream()
+                .flatMap(pool -> after.generation(pool).stream())
+                .mapToLong(PoolGeneration::committedMillis)
+                .reduce(after.requests().clockMillis(), Math::max);
+    }
+
+    /** Returns the state after a command, with its handovers updated. */
+    static ClusterState after(ClusterState before, ClusterState after) {
+        if (before.connectionTag().isEmpty()) {
+            return after;
+        }
+        Handovers next = new HandoverUpdate(before, after, after.poolsChangedSince(before)).run();
+        return next.equals(after.handovers()) ? after : after.withHandovers(next);
+    }
+
+    private Handovers run() {
+        listeners.addAll(handovers.listeners().changedSince(before.handovers().listeners()));
+        if (before.slotFunction() != after.slotFunction()) {
+            listeners.addAll(after.model().listeners().keySet());
+        }
+        pools.forEach(this::updatePool);
+        listeners.forEach(id -> handovers = ListenerHandovers.update(before, after, handovers, id, millis));
+        if (mayAddReplyKeys()) {
+            IdMap<ListenerWayChange> kept = FormerPools.withoutConflicts(current());
+            listeners.addAll(kept.changedSince(handovers.listeners()));
+            handovers = handovers.withListeners(kept);
+        }
+        updateListenerOrders();
+        completeGroups();
+        if (!after.nodes()
+                .members()
+                .keySet()
+                .containsAll(before.nodes().members().keySet())) {
+            // The removed node no longer reports the connections that it saw last.
+            handovers.pools().keySet().forEach(pool -> handovers = handovers.changed(pool, millis));
+        }
+        return handovers.pools().isEmpty() ? handovers.withUnconfirmed(new TreeMap<>()) : handovers;
+    }
+
+    private ClusterState current() {
+        return after.withHandovers(handovers);
+    }
+
+    private void updatePool(int id) {
+        boolean cut = !after.model().pools().containsKey(id)
+                || before.model().forwardingOf(id) != after.model().forwardingOf(id);
+        if (cut) {
+            handovers = handovers.withPools(handovers.pools().without(id));
+        }
+        handovers
+                .pools()
+                .find(id)
+                .ifPresent(handover ->
+                        handovers = handovers.withPool(id, SlotHandovers.withoutLostOwners(after, id, handover)));
+        if (cut
+                || before.empty(id) != after.empty(id)
+                || before.generation(id).isPresent() != after.generation(id).isPresent()
+                || before.usesConnectionTable(id) != after.usesConnectionTable(id)) {
+            listeners.addAll(before.listenerOrder(id));
+        }
+    }
+
+    private boolean mayAddReplyKeys() {
+        IdMap<Member> known = before.model().members();
+        return !handovers.listeners().isEmpty()
+                && (!listeners.isEmpty()
+                        || after.model().members().changedSince(known).stream()
+                                .anyMatch(id -> known.find(id)
+                                        .filter(member -> !member.retired())
+                                        .isEmpty()));
+    }
+
+    /** A listener whose VIP or ports change counts as new, because it may now share a member port with an older one. */
+    private void updateListenerOrders() {
+        ClusterState state = current();
+        SortedMap<Integer, SortedSet<Integer>> reaching = new TreeMap<>();
+        for (int id : listeners) {
+            before.model().listeners().find(id).stream()
+                    .flatMap(listener -> before.poolsReachedBy(listener).stream())
+                    .forEach(pool -> reaching.putIfAbsent(pool, new TreeSet<>()));
+            after.model().listeners().find(id).stream()
+                    .flatMap(listener -> state.poolsReachedBy(listener).stream())
+                    .forEach(pool ->
+                            reaching.computeIfAbsent(pool, _ -> new TreeSet<>()).add(id));
+        }
+        reaching.forEach((pool, arriving) -> {
+            List<Integer> order = new ArrayList<>();
+            for (int id : before.listenerOrder(pool)) {
+                if (!listeners.contains(id) || (arriving.contains(id) && hasSamePorts(id))) {
+                    order.add(id);
+                    arriving.remove(id);
+                }
+            }
+            order.addAll(arriving);
+            boolean byId = order.equals(after.model().listenersReaching(pool).stream()
+                    .map(Listener::id)
+                    .toList());
+            IdMap<List<Integer>> orders = handovers.listenerOrders();
+            handovers =
+                    handovers.withListenerOrders(byId ? orders.without(pool) : orders.with(pool, List.copyOf(order)));
+        });
+        pools.addAll(reaching.keySet());
+    }
+
+    private boolean hasSamePorts(int listener) {
+        Listener old = before.model().listeners().find(listener).orElseThrow();
+        Listener now = after.model().listeners().find(listener).orElseThrow();
+        return old.vip().equals(now.vip()) && old.traffic().equals(now.traffic());
+    }
+
+    /** Gives every pool of a group a handover if one of them has one. */
+    private void completeGroups() {
+        if (handovers.pools().isEmpty()) {
+            return;
+        }
+        ClusterState state = current();
+        for (HandoverGroup group : HandoverGroup.of(state, pools)) {
+            if (group.revision(state) > 0) {
+                group.pools().stream()
+                        .filter(pool -> !state.handovers().pools().containsKey(pool))
+                        .forEach(pool -> handovers = handovers.changed(pool, millis));
+            }
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.quorumlb.consensus.machine;
+
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.pool.Handovers;
+import io.quorumlb.consensus.pool.ListenerWay;
+import io.quorumlb.consensus.pool.ListenerWayChange;
+import io.quorumlb.maglev.HashFields;
+import io.quorumlb.maglev.SlotFunction;
+import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.Protocol;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Begins, extends and drops the handover of a listener when its way to the slots changes. */
+final class ListenerHandovers {
+    private ListenerHandovers() {}
+
+    /** Returns the way that a listener's packets take in a state. */
+    static ListenerWay way(ClusterState state, Listener listener) {
+        int serving = state.servingPool(listener);
+        boolean followsFunction = accepts(listener, Protocol.TCP) && listener.hash() == HashFields.FIVE_TUPLE;
+        return new ListenerWay(
+                state.generation(serving).isPresent() ? serving : listener.poolId(),
+                listener.whenEmpty() instanceof EmptyPolicy.FailOpen && state.empty(listener.poolId()),
+                listener.hash(),
+                followsFunction ? state.slotFunction() : SlotFunction.MULTIPATH);
+    }
+
+    /**
+     * Returns the handovers with that of one listener brought up to date.
+     *
+     * @param millis the time of the change, in milliseconds since 1970
+     */
+    static Handovers update(ClusterState before, ClusterState after, Handovers handovers, int id, long millis) {
+        Listener old = before.model().listeners().get(id);
+        Listener listener = after.model().listeners().get(id);
+        Handovers without = handovers.withListeners(handovers.listeners().without(id));
+        if (old == null || listener == null || !old.vip().equals(listener.vip())) {
+            return without;
+        }
+        ListenerWay from = way(before, old);
+        ListenerWay to = way(after, listener);
+        Forwarding mode = after.model().forwardingOf(to.pool());
+        if (before.model().forwardingOf(from.pool()) != mode || !after.usesConnectionTable(to.pool())) {
+            return without;
+        }
+        Predicate<Integer> usable = pool -> after.model().pools().containsKey(pool)
+                && after.model().forwardingOf(pool) == mode
+                && before.usesConnectionTable(pool);
+        // Source NAT tracks every connection, so it only needs the flows of the former pool.
+        boolean changed = mode == Forwarding.SOURCE_NAT ? from.pool() != to.pool() : !from.equals(to);
+        ListenerWayChange change = handovers.listeners().get(id);
+        if (change == null) {
+            if (!changed
+                    || !usable.test(from.pool())
+                    || after.membersWithConnections(from.pool()).isEmpty()
+                    || followsSlots(before, after, listener, from, to)) {
+                return handovers;
+            }
+            boolean learns = accepts(listener, Protocol.UDP) && mode != Forwarding.SOURCE_NAT;
+            change = new ListenerWayChange(
+                    from, new TreeSet<>(List.of(from.pool())), learns ? handovers.revision() + 1 : 0);
+        }
+        Handovers next = changed ? handovers.changed(to.pool(), millis) : handovers;
+        return next.withListeners(next.listeners().with(id, retain(change, usable, to)));
+    }
+
+    /**
+     * Returns the handover without the pools whose connections are cut.
+     *
+     * @param present the listener's way, which replaces a previous way through such a pool
+     */
+    static ListenerWayChange retain(ListenerWayChange change, Predicate<Integer> keeps, ListenerWay present) {
+        SortedSet<Integer> pools = new TreeSet<>(change.pools());
+        pools.removeIf(keeps.negate());
+        pools.add(present.pool());
+        return new ListenerWayChange(
+                pools.contains(change.previous().pool()) ? change.previous() : present,
+                pools,
+                change.learningRevision());
+    }
+
+    /**
+     * Returns true if only the fail-open state changes and tracking would do harm: it would keep all UDP flows on the
+     * first member that passes its check, and the first checks of a new pool are not a change.
+     */
+    private static boolean followsSlots(
+            ClusterState before, ClusterState after, Listener listener, ListenerWay from, ListenerWay to) {
+        boolean neverServed =
+                Stream.of(before, after).anyMatch(state -> state.emptySince().getOrDefault(from.pool(), 0L) == 1);
+        return new ListenerWay(from.pool(), to.failOpen(), from.hash(), from.function()).equals(to)
+                && (neverServed || !accepts(listener, Protocol.TCP));
+    }
+
+    private static boolean accepts(Listener listener, Protocol protocol) {
+        return listener.traffic().transport().orElse(protocol) == protocol;
+    }
+}

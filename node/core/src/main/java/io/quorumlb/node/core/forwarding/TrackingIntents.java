@@ -1,0 +1,58 @@
+package io.quorumlb.node.core.forwarding;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.PoolHandover;
+import io.quorumlb.ovs.connection.ListenerHandover;
+import io.quorumlb.ovs.connection.PoolTracking;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Maps the committed handovers to the inputs of the connection table's flows. */
+final class TrackingIntents {
+    private TrackingIntents() {}
+
+    /** Returns the state of a pool that uses the connection table, at its current generation. */
+    static PoolTracking pool(ClusterState cluster, PoolGeneration generation) {
+        int poolId = generation.poolId();
+        SortedSet<Integer> lostTcp = new TreeSet<>();
+        generation.members().forEach(member -> lostTcp.add(member.id()));
+        lostTcp.removeAll(cluster.membersWithConnections(poolId));
+        SortedSet<Integer> lostUdp = new TreeSet<>(lostTcp);
+        lostUdp.addAll(generation.retention().failed());
+        Optional<PoolHandover> handover = cluster.handovers().pools().find(poolId);
+        SortedSet<Integer> learning = new TreeSet<>();
+        handover.ifPresent(running -> running.learning().values().forEach(learning::addAll));
+        return new PoolTracking(
+                        handover.map(PoolHandover::epoch).orElse(0),
+                        handover.flatMap(PoolHandover::previousOwners),
+                        learning,
+                        lostTcp,
+                        lostUdp)
+                .withListenerOrder(cluster.listenerOrder(poolId));
+    }
+
+    /**
+     * Returns a listener's handover; empty if it has none, or while this node cannot serve its previous pool.
+     *
+     * @param serving the pools that this node serves, by ID
+     */
+    static Optional<ListenerHandover> listener(
+            ClusterState cluster, Listener listener, SortedMap<Integer, ServedPool> serving) {
+        return cluster.handovers()
+                .listeners()
+                .find(listener.id())
+                .filter(change -> serving.containsKey(change.previous().pool()))
+                .map(change -> new ListenerHandover(
+                        change.previous().pool(),
+                        change.previous().failOpen(),
+                        change.previous().hash(),
+                        change.previous().function(),
+                        change.pools(),
+                        change.learningRevision() > 0));
+    }
+}

@@ -1,0 +1,98 @@
+package io.quorumlb.node.core.install;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.HandoverGroup;
+import io.quorumlb.consensus.model.IdMap;
+import io.quorumlb.consensus.pool.PoolHandover;
+import io.quorumlb.node.core.install.state.HandoverWatchState;
+import io.quorumlb.node.core.install.state.HandoverWatchState.Progress;
+import io.quorumlb.node.core.memo.DecisionInputs;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Finds out whether the switch has installed each handover of the connection table, and whether it still diverts
+ * packets. Silence counts only while the controller observes it: a change, a controller restart and an unreadable
+ * switch all start it again. A node that is out of traffic diverts nothing, whatever the state of its switch.
+ */
+public final class HandoverWatch {
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+
+    /** The switch updates its flow counters late, and the timeouts are lower bounds. */
+    private static final Duration COUNTER_DELAY = Duration.ofSeconds(2);
+
+    private final StepContext step;
+    private final ClusterState cluster;
+    private final SortedMap<Integer, ServedPool> verified;
+    private final boolean inTraffic;
+
+    private HandoverWatch(StepContext step) {
+        this.step = step;
+        this.cluster = step.log.cluster();
+        this.verified = step.datapath.comparison().verifiedPools();
+        this.inTraffic = cluster.nodes().isForwarding(step.settings.self())
+                && step.state().ready();
+    }
+
+    public static void tick(StepContext step) {
+        HandoverWatchState known = step.datapath.handovers();
+        IdMap<PoolHandover> running = step.log.cluster().handovers().pools();
+        if (running.isEmpty() && known.pools().isEmpty()) {
+            return;
+        }
+        var inputs = DecisionInputs.of(running, step.datapath.comparison());
+        if (inputs.isSameAs(known.inputs()) && !step.now.reached(known.nextCheck())) {
+            return;
+        }
+        IdMap<Progress> next = new HandoverWatch(step).check(known.pools());
+        step.datapath = step.datapath.withHandovers(new HandoverWatchState(next, inputs, step.now.plus(PERIOD)));
+    }
+
+    private IdMap<Progress> check(IdMap<Progress> known) {
+        SortedMap<Integer, Progress> next = new TreeMap<>();
+        for (HandoverGroup group :
+                HandoverGroup.of(cluster, cluster.handovers().pools().keySet())) {
+            Duration timeout = group.timeout(cluster).plus(COUNTER_DELAY);
+            for (int pool : group.pools()) {
+                cluster.handovers()
+                        .pools()
+                        .find(pool)
+                        .ifPresent(handover -> next.put(pool, check(pool, handover, known.find(pool), timeout)));
+            }
+        }
+        return IdMap.of(next);
+    }
+
+    private Progress check(int pool, PoolHandover handover, Optional<Progress> known, Duration timeout) {
+        Progress last = known.filter(progress -> progress.revision() == handover.revision())
+                .orElseGet(() -> new Progress(handover.revision(), false, step.now, false));
+        boolean installed = last.installed() || isInstalled(pool, handover);
+        boolean readable = step.datapath.snapshot().isPresent();
+        MonotonicTime activeAt = inTraffic && !(last.installed() && readable)
+                ? step.now
+                : Optional.ofNullable(step.counters.olderActiveAt().get(pool))
+                        .filter(diverted -> diverted.reached(last.activeAt()))
+                        .orElse(last.activeAt());
+        MonotonicTime observedUntil = readable ? step.datapath.dump().at() : step.now;
+        boolean quiet = observedUntil.reached(activeAt.plus(timeout));
+        // The leader waits for both.
+        step.dirty |= installed != last.installed() || quiet != last.quiet();
+        return new Progress(handover.revision(), installed, activeAt, quiet);
+    }
+
+    private boolean isInstalled(int pool, PoolHandover handover) {
+        long generation = cluster.generationNumber(pool);
+        return generation == 0
+                || Optional.ofNullable(verified.get(pool))
+                        .filter(served -> served.generation() == generation)
+                        .flatMap(ServedPool::tracking)
+                        .filter(tracking -> tracking.epoch() == handover.epoch()
+                                && tracking.previousOwners().equals(handover.previousOwners()))
+                        .isPresent();
+    }
+}

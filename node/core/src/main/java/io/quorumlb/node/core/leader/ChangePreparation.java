@@ -1,0 +1,116 @@
+package io.quorumlb.node.core.leader;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.plan.Plan;
+import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.consensus.pool.PoolHandover;
+import io.quorumlb.maglev.TableMember;
+import io.quorumlb.node.core.leader.state.PoolHistory;
+import io.quorumlb.node.core.leader.state.PoolHistory.Preparation;
+import io.quorumlb.node.core.report.ClusterView.NodeView;
+import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEffect.Severity;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.StepContext;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Step 1 of a planned change, on the leader: every node that forwards tracks the slots before they move. Otherwise a
+ * connection that one node opens on a slot's new owner could reach a node that still ignores its entry.
+ */
+final class ChangePreparation {
+    /** The change then goes ahead without the nodes that have not confirmed. */
+    private static final Duration WAIT_MAX = Duration.ofSeconds(2);
+
+    /** A preparation that is older belongs to a change that was withdrawn. */
+    private static final Duration AGE_MAX = Duration.ofSeconds(5);
+
+    private static final Duration RETRY = Duration.ofMillis(200);
+
+    private ChangePreparation() {}
+
+    /** Returns true if a planned generation may be proposed now. Otherwise advances its preparation. */
+    static boolean advance(StepContext step, Pool pool, Command.CommitGeneration planned) {
+        ClusterState cluster = step.log.cluster();
+        if (!cluster.usesConnectionTable(pool.id())) {
+            return true;
+        }
+        var track = new Command.TrackSlots(planned);
+        boolean tracked = StateMachine.apply(cluster, track).state().handovers().revision()
+                == cluster.handovers().revision();
+        PoolHistory history = step.planning.pool(pool.id());
+        Optional<Preparation> begun = history.preparation()
+                .filter(known -> known.generation() == planned.number()
+                        && !step.now.reached(known.since().plus(AGE_MAX)));
+        if (tracked && begun.isEmpty()) {
+            return true;
+        }
+        Preparation preparation = begun.orElseGet(() -> new Preparation(planned.number(), step.now, step.now));
+        boolean overdue = step.now.reached(preparation.since().plus(WAIT_MAX));
+        if (!tracked && !overdue) {
+            if (step.now.reached(preparation.retryAt())) {
+                step.planning = step.planning.withPool(
+                        pool.id(),
+                        history.withPreparation(Optional.of(
+                                new Preparation(planned.number(), preparation.since(), step.now.plus(RETRY)))));
+                step.emit(new NodeEffect.Propose(track));
+            }
+            return false;
+        }
+        List<NodeView> silent = unconfirmed(step, pool);
+        if (!overdue && silent.stream().anyMatch(NodeView::reachable)) {
+            return false;
+        }
+        if (!silent.isEmpty()) {
+            SortedSet<NodeId> nodes =
+                    silent.stream().map(NodeView::node).collect(Collectors.toCollection(TreeSet::new));
+            step.logEvent(
+                    Severity.WARNING,
+                    "tracking-unconfirmed",
+                    "slots move before every node has confirmed that it tracks them pool=%s nodes=%s",
+                    pool.name(),
+                    nodes.stream().map(NodeId::value).collect(Collectors.joining(",")));
+            step.emit(new NodeEffect.Propose(new Command.RecordUnconfirmed(nodes)));
+        }
+        return true;
+    }
+
+    /** Returns true if the plan takes a member out that has failed or is held down, which never waits. */
+    static boolean isUrgent(ClusterState cluster, Plan.Commit commit) {
+        Command.CommitGeneration command = commit.command();
+        return cluster.generation(command.poolId()).stream()
+                .flatMap(current -> current.eligible().stream())
+                .map(TableMember::id)
+                .filter(member -> command.effectiveWeights().getOrDefault(member, 0) == 0)
+                .anyMatch(member -> commit.byHealth().contains(member)
+                        || cluster.heldHealth(member).equals(Optional.of(Health.DOWN)));
+    }
+
+    /** Returns the forwarding nodes that do not report the pool's handover as installed. */
+    private static List<NodeView> unconfirmed(StepContext step, Pool pool) {
+        NodeState state = step.state();
+        long revision = state.cluster()
+                .handovers()
+                .pools()
+                .find(pool.id())
+                .map(PoolHandover::revision)
+                .orElse(0L);
+        return step.settings.nodes().stream()
+                .filter(state.cluster().nodes()::isForwarding)
+                .map(node -> ClusterViews.view(state, node, step.now))
+                .filter(node -> ClusterViews.report(node, pool.id())
+                        .filter(report -> report.handoverRevision() >= revision)
+                        .isEmpty())
+                .toList();
+    }
+}

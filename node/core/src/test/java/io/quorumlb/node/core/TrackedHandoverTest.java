@@ -1,0 +1,287 @@
+package io.quorumlb.node.core;
+
+import static io.quorumlb.node.core.ClusterFixture.FOUR_UP;
+import static io.quorumlb.node.core.ClusterFixture.N1;
+import static io.quorumlb.node.core.ClusterFixture.N2;
+import static io.quorumlb.node.core.ClusterFixture.N3;
+import static io.quorumlb.node.core.ClusterFixture.VIP;
+import static io.quorumlb.node.core.ClusterFixture.WEB;
+import static io.quorumlb.node.core.ClusterFixture.WITHOUT_BE1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.field.PoolFields;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.OnFailure;
+import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.state.ClusterMembership;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.connection.ListenerHandover;
+import io.quorumlb.ovs.connection.PoolTracking;
+import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.ovs.pipeline.FlowCounterKey;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Handovers in the replicated connection table, from the leader's proposals to the nodes' intents. */
+@Tag("slow")
+class TrackedHandoverTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration SHORT = Duration.ofSeconds(1);
+
+    private final SimCluster cluster = SimCluster.converged();
+
+    @BeforeEach
+    void turnTheTableOn() {
+        cluster.log.operator(new Command.SetConnectionTag(42));
+        cluster.log.operator(new Command.UpdatePool("web", PoolFields.TCP_IDLE_TIMEOUT.to(TIMEOUT)));
+        cluster.run(SHORT);
+    }
+
+    private boolean running() {
+        return cluster.log.state().isInHandover(WEB);
+    }
+
+    private PoolTracking tracking(NodeId node) {
+        return cluster.node(node)
+                .state()
+                .intent()
+                .flatMap(intent -> intent.pool(WEB))
+                .flatMap(ServedPool::tracking)
+                .orElseThrow();
+    }
+
+    /** Returns the time until the drain's generation is committed. */
+    private Duration drain(String member) {
+        long before = cluster.generation();
+        cluster.admin(member, AdminState.DRAINED);
+        return cluster.until(() -> cluster.generation() > before, Duration.ofSeconds(3));
+    }
+
+    private void divertPacket(NodeId node) {
+        FakeSwitch ovs = cluster.node(node).ovs;
+        Flow counter = ovs.flows.values().stream()
+                .filter(flow -> FlowCounterKey.of(flow).contains(new FlowCounterKey.Older(WEB)))
+                .findFirst()
+                .orElseThrow();
+        ovs.packets.merge(counter.key(), 1L, Long::sum);
+    }
+
+    private void assertEndsAfter(Duration least) {
+        cluster.run(least);
+        assertTrue(running());
+        cluster.until(() -> !running(), Duration.ofSeconds(12));
+    }
+
+    @Test
+    void leaderProposesItsTagOnceAllNodesSupportIt() {
+        var log = new FakeLog();
+        var now = new MonotonicTime(0);
+        NodeSettings settings = ClusterFixture.settings(N1, 1)
+                .withMembership(ClusterMembership.configured(
+                        ClusterFixture.controlAddresses().headMap(N2)))
+                .withRandomTag(987_654_321);
+        for (int level = 1; level <= 2; level++) {
+            var node = new NodeDriver(settings.withFeatureLevel(level), new FakeSwitch(ClusterFixture.PORTS), log, now);
+            log.elect(N1);
+            for (int step = 0; step < 20; step++) {
+                now = now.plus(Duration.ofMillis(50));
+                node.step(now);
+            }
+            assertEquals(level, log.state().featureLevel());
+            assertEquals(
+                    level == 2 ? OptionalLong.of(987_654_321) : OptionalLong.empty(),
+                    log.state().connectionTag());
+            assertFalse(node.wanted(NodeEffect.class).toString().contains("987654321"));
+        }
+    }
+
+    @Test
+    void everyNodeTracksTheSlotsBeforeTheyMove() {
+        assertEquals(0, tracking(N3).epoch());
+        long before = cluster.generation();
+        cluster.admin("be1", AdminState.DRAINED);
+        cluster.until(
+                () -> cluster.nodes().stream().allMatch(node -> node.web().handoverRevision() > 0)
+                        || cluster.generation() > before,
+                SHORT);
+        assertEquals(before, cluster.generation());
+        assertTrue(tracking(N3).previousOwners().orElseThrow().slotsByMember().containsKey(1));
+        cluster.until(() -> cluster.proven(WITHOUT_BE1, N1, N2, N3), SHORT);
+        assertEquals(Map.of(), cluster.log.state().handovers().unconfirmed());
+
+        cluster.forget();
+        cluster.admin("be1", AdminState.ENABLED);
+        cluster.until(() -> cluster.proven(FOUR_UP, N1, N2, N3), SHORT);
+        assertTrue(
+                cluster.node(N1).wanted(NodeEffect.Propose.class).stream()
+                        .noneMatch(proposal -> proposal.command() instanceof Command.TrackSlots),
+                "the slots were tracked already");
+    }
+
+    @Test
+    void changeWaitsTwoSecondsForANodeAndThenRecordsIt() {
+        cluster.node(N3).ovs.refuses = true;
+        assertTrue(drain("be1").compareTo(Duration.ofSeconds(2)) >= 0);
+        assertEquals(Set.of(N3), cluster.log.state().handovers().unconfirmed().keySet());
+        assertEquals(1, cluster.node(N1).said("nodes=n3").size());
+    }
+
+    @Test
+    void changeDoesNotWaitForAnUnreachableNode() {
+        cluster.node(N3).frozen = true;
+        cluster.run(Duration.ofSeconds(5));
+        assertTrue(drain("be1").compareTo(SHORT) < 0);
+        assertEquals(Set.of(N3), cluster.log.state().handovers().unconfirmed().keySet());
+    }
+
+    @Test
+    void failedMemberLeavesWithoutStepOne() {
+        cluster.log.operator(new Command.UpdatePool("web", PoolFields.ON_FAILURE.to(OnFailure.DRAIN)));
+        cluster.answers(1, false);
+        cluster.until(this::running, Duration.ofSeconds(5));
+        cluster.until(() -> cluster.proven(WITHOUT_BE1, N1, N2, N3), SHORT);
+        assertTrue(cluster.node(N1).wanted(NodeEffect.Propose.class).stream()
+                .noneMatch(proposal -> proposal.command() instanceof Command.TrackSlots));
+        assertEquals(Set.of(), tracking(N2).lostTcp());
+        assertEquals(Set.of(1), tracking(N2).lostUdp());
+    }
+
+    @Test
+    void laterChangeDoesNotProlongTheLearningOfASlot() {
+        cluster.log.operator(
+                new Command.CreateListener("web", TestObjects.listener(0, "dns", VIP, Protocol.UDP, 53, WEB)));
+        drain("be1");
+        cluster.run(Duration.ofSeconds(6));
+        SortedSet<Integer> first = tracking(N2).learning();
+        drain("be2");
+        cluster.run(Duration.ofSeconds(3));
+        assertTrue(!first.isEmpty() && tracking(N2).learning().containsAll(first));
+        cluster.run(Duration.ofSeconds(4));
+        assertTrue(Collections.disjoint(first, tracking(N2).learning()));
+        assertFalse(tracking(N2).learning().isEmpty());
+        cluster.until(() -> tracking(N2).learning().isEmpty(), Duration.ofSeconds(6));
+    }
+
+    @Test
+    void divertedPacketOnOneNodeKeepsTheHandoverOpen() {
+        drain("be1");
+        for (int packet = 0; packet < 3; packet++) {
+            cluster.run(TIMEOUT.minusSeconds(1));
+            divertPacket(N3);
+        }
+        assertFalse(cluster.node(N2).web().hasOlderConnections());
+        assertEndsAfter(TIMEOUT);
+        cluster.run(SHORT);
+        assertEquals(0, tracking(N3).epoch());
+        assertFalse(cluster.node(N3).web().hasOlderConnections());
+    }
+
+    @Test
+    void controllerRestartStartsTheSilenceAgain() {
+        drain("be1");
+        cluster.run(TIMEOUT);
+        cluster.restartControllers(N2);
+        assertEndsAfter(TIMEOUT);
+    }
+
+    @Test
+    void switchRestartStartsTheSilenceAgain() {
+        drain("be1");
+        cluster.run(TIMEOUT);
+        cluster.node(N2).ovs.flows.clear();
+        assertEndsAfter(TIMEOUT);
+    }
+
+    @Test
+    void newLeaderEndsTheHandover() {
+        drain("be1");
+        cluster.run(TIMEOUT.dividedBy(2));
+        cluster.log.elect(N2);
+        assertEndsAfter(TIMEOUT.dividedBy(2));
+    }
+
+    @Test
+    void deadNodeDelaysTheEndButDoesNotPreventIt() {
+        drain("be1");
+        cluster.run(TIMEOUT);
+        cluster.node(N3).frozen = true;
+        assertEndsAfter(TIMEOUT.plusSeconds(29));
+    }
+
+    @Test
+    void nodeWithoutASwitchDoesNotPreventTheEnd() {
+        cluster.node(N3).ovs.reachable = false;
+        drain("be1");
+        cluster.until(() -> !running(), Duration.ofSeconds(40));
+    }
+
+    @Test
+    void deletedMemberIsServedAndProbedUntilTheEnd() {
+        cluster.log.operator(new Command.DeleteMember("web", "be1"));
+        cluster.run(Duration.ofSeconds(2));
+        cluster.restartControllers(N2);
+        cluster.run(Duration.ofSeconds(3));
+        assertTrue(cluster.node(N2).probesOf(1).size() > 1);
+        BooleanSupplier served = () ->
+                cluster.node(N2).state().intent().flatMap(intent -> intent.pool(WEB)).orElseThrow().members().stream()
+                        .anyMatch(member -> member.id() == 1);
+        assertTrue(served.getAsBoolean());
+        cluster.until(() -> !served.getAsBoolean(), TIMEOUT.multipliedBy(2));
+        assertFalse(running());
+    }
+
+    @Test
+    void movedListenerReachesItsFormerPoolUntilTheEnd() {
+        cluster.log.operator(
+                new Command.CreatePool(TestObjects.pool(0, "green", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)
+                        .withTcpIdleTimeout(TIMEOUT)));
+        cluster.log.operator(new Command.CreateMember(
+                "green", "p2", new Member(0, 0, 0, "g1", MemberKey.parse("10.20.0.2:9090"), 1, AdminState.ENABLED)));
+        cluster.answers(5, true);
+        cluster.until(
+                () -> cluster.log
+                        .state()
+                        .generation(2)
+                        .filter(it -> it.serves(5))
+                        .isPresent(),
+                Duration.ofSeconds(5));
+        cluster.log.operator(new Command.SetListener(
+                "green", cluster.log.state().model().listener("web-http").orElseThrow()));
+        cluster.run(SHORT);
+        Supplier<Optional<ListenerHandover>> handover = () -> cluster.node(N2)
+                .state()
+                .datapath()
+                .verified()
+                .orElseThrow()
+                .listeners()
+                .getFirst()
+                .handover();
+        assertEquals(WEB, handover.get().orElseThrow().previousPool());
+        assertNotEquals(0, tracking(N2).epoch());
+        assertEndsAfter(TIMEOUT);
+        cluster.run(SHORT);
+        assertEquals(Optional.empty(), handover.get());
+    }
+}
