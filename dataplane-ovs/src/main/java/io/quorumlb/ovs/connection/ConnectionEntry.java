@@ -38,6 +38,9 @@ public record ConnectionEntry(
     /** In the mark: this switch has counted the connection for its draining member. */
     public static final int COUNTED = 1 << 28;
 
+    /** Never in conntrack: marks a {@linkplain #ofClient client entry}. */
+    public static final int CLIENT = 1 << 24;
+
     /** The lowest label bit of the pool ID. */
     public static final int POOL_OFFSET = 16;
 
@@ -49,6 +52,11 @@ public record ConnectionEntry(
 
     /** The lowest label bit of the source port. */
     public static final int SOURCE_PORT_OFFSET = 112;
+
+    /** Returns the form in which an entry of client affinity is copied: a UDP flow from the client to itself. */
+    public static ConnectionEntry ofClient(int pool, IpAddress client, int member) {
+        return new ConnectionEntry(Protocol.UDP, client, 0, client, 0, CLIENT | member, 0, (long) pool << POOL_OFFSET);
+    }
 
     public int member() {
         return mark & ((1 << MEMBER_BITS) - 1);

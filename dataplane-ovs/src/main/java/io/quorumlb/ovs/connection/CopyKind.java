@@ -7,7 +7,9 @@ public enum CopyKind {
     /** The connection has ended. The entry expires soon. */
     CLOSE(2),
     /** The connection was established when a controller read it. The copy never replaces newer knowledge. */
-    RESTORE(3);
+    RESTORE(3),
+    /** The sender has recorded a member for a client. The copy replaces the client entry and restarts its timeout. */
+    CLIENT(4);
 
     private final int code;
 

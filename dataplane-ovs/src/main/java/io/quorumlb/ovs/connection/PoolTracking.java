@@ -18,6 +18,7 @@ import java.util.TreeSet;
  * @param lostTcp the members whose TCP connections go to the slot's owner
  * @param lostUdp the members whose UDP flows go to the slot's owner
  * @param listenerOrder the IDs of the listeners that reach the pool, the earliest first; any other comes after them
+ * @param affinity the pool's client affinity, if it has any
  */
 public record PoolTracking(
         int epoch,
@@ -25,7 +26,8 @@ public record PoolTracking(
         SortedSet<Integer> learning,
         SortedSet<Integer> lostTcp,
         SortedSet<Integer> lostUdp,
-        List<Integer> listenerOrder) {
+        List<Integer> listenerOrder,
+        Optional<ClientAffinity> affinity) {
     /** A pool without a handover and without failed members. */
     public static final PoolTracking IDLE =
             new PoolTracking(0, Optional.empty(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
@@ -44,12 +46,17 @@ public record PoolTracking(
             SortedSet<Integer> learning,
             SortedSet<Integer> lostTcp,
             SortedSet<Integer> lostUdp) {
-        this(epoch, previousOwners, learning, lostTcp, lostUdp, List.of());
+        this(epoch, previousOwners, learning, lostTcp, lostUdp, List.of(), Optional.empty());
     }
 
     /** Returns this state with another order of the listeners. */
     public PoolTracking withListenerOrder(List<Integer> other) {
-        return new PoolTracking(epoch, previousOwners, learning, lostTcp, lostUdp, other);
+        return new PoolTracking(epoch, previousOwners, learning, lostTcp, lostUdp, other, affinity);
+    }
+
+    /** Returns this state with client affinity. */
+    public PoolTracking with(ClientAffinity other) {
+        return new PoolTracking(epoch, previousOwners, learning, lostTcp, lostUdp, listenerOrder, Optional.of(other));
     }
 
     /** Returns the previous owner of a slot, or {@link SlotTable#NO_OWNER} if the slot is not tracked. */

@@ -3,8 +3,11 @@ package io.quorumlb.ovs.install;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.connection.Replication;
+import io.quorumlb.ovs.connection.StoredClient;
 import io.quorumlb.ovs.connection.StoredEntry;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The controller's access to a switch's connection table. Thread-safe. Calls block, and pace themselves so that they
@@ -28,6 +31,13 @@ public interface ConnectionTable {
     List<StoredEntry> read(int part) throws DatapathException;
 
     /**
+     * Returns the client entries of a pool with client affinity, in no particular order.
+     *
+     * @throws DatapathException if they cannot be read in full
+     */
+    List<StoredClient> clients(int pool) throws DatapathException;
+
+    /**
      * Makes this switch process copies of the entries, as if a peer had sent them, and returns when it has. Without the
      * flows that receive copies, the switch drops them.
      *
@@ -37,12 +47,16 @@ public interface ConnectionTable {
     void receive(long tag, CopyKind kind, List<ConnectionEntry> entries) throws DatapathException;
 
     /**
-     * Writes entries that another switch holds, without replacing newer knowledge.
+     * Writes entries that another switch holds, without replacing newer knowledge of a connection. A client entry
+     * replaces this switch's.
      *
      * @throws DatapathException if the switch rejected a request or did not respond
      */
     default void restore(long tag, List<ConnectionEntry> entries) throws DatapathException {
-        receive(tag, CopyKind.RESTORE, entries);
+        Map<Boolean, List<ConnectionEntry>> isClient =
+                entries.stream().collect(Collectors.partitioningBy(entry -> entry.is(ConnectionEntry.CLIENT)));
+        receive(tag, CopyKind.RESTORE, isClient.getOrDefault(false, List.of()));
+        receive(tag, CopyKind.CLIENT, isClient.getOrDefault(true, List.of()));
     }
 
     /**

@@ -6,15 +6,21 @@ import io.quorumlb.ovs.connection.ConntrackListing;
 import io.quorumlb.ovs.connection.CopyFrame;
 import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.connection.Replication;
+import io.quorumlb.ovs.connection.StoredClient;
 import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.openflow.FlowFilter;
 import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.openflow.PacketInResponse;
+import io.quorumlb.ovs.pipeline.ClientEntries;
 import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -27,6 +33,9 @@ final class OvsConnectionTable implements ConnectionTable {
     /** The userspace datapath forwards between two batches, and a flow change waits for one batch at most. */
     private static final int BATCH_SIZE = 32;
 
+    /** A pool whose first shard has at most this many clients is small enough for one dump. */
+    private static final int SMALL_SHARD = 16;
+
     private static final MacAddress NO_ADDRESS = new MacAddress(0);
     private static final List<Action> THROUGH_TABLES = List.of(new Action.Resubmit(0));
 
@@ -36,14 +45,22 @@ final class OvsConnectionTable implements ConnectionTable {
         void execute(List<? extends PacketInResponse> batch) throws DatapathException;
     }
 
+    /** Dumps flows on the datapath's OpenFlow connection. */
+    @FunctionalInterface
+    interface Dumps {
+        List<InstalledFlow> flows(FlowFilter filter) throws DatapathException;
+    }
+
     private final OvsBridge bridge;
     private final ConntrackZones zones;
     private final Requests requests;
+    private final Dumps dumps;
 
-    OvsConnectionTable(OvsBridge bridge, ConntrackZones zones, Requests requests) {
+    OvsConnectionTable(OvsBridge bridge, ConntrackZones zones, Requests requests, Dumps dumps) {
         this.bridge = bridge;
         this.zones = zones;
         this.requests = requests;
+        this.dumps = dumps;
     }
 
     @Override
@@ -71,6 +88,26 @@ final class OvsConnectionTable implements ConnectionTable {
                             .formatted(zone, bridge.name(), failed.getMessage()),
                     failed);
         }
+    }
+
+    @Override
+    public List<StoredClient> clients(int pool) throws DatapathException {
+        List<StoredClient> clients = new ArrayList<>();
+        for (int shard = 0; shard < ClientEntries.SHARDS; shard++) {
+            long start = System.nanoTime();
+            clients.addAll(clients(ClientEntries.cookie(pool, shard), -1));
+            if (clients.size() <= SMALL_SHARD) {
+                return clients(ClientEntries.cookie(pool, 0), ClientEntries.POOL_MASK);
+            }
+            pause(Duration.ofNanos(System.nanoTime() - start));
+        }
+        return clients;
+    }
+
+    private List<StoredClient> clients(long cookie, long mask) throws DatapathException {
+        return dumps.flows(new FlowFilter(FlowKey.CLIENT_TABLE, cookie, mask)).stream()
+                .flatMap(flow -> ClientEntries.read(flow).stream())
+                .toList();
     }
 
     @Override

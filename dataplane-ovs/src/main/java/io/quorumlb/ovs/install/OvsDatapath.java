@@ -23,6 +23,7 @@ import io.quorumlb.ovs.openflow.PacketInResponse;
 import io.quorumlb.ovs.openflow.PortDescription;
 import io.quorumlb.ovs.openflow.SwitchDump;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
+import io.quorumlb.ovs.pipeline.ClientEntries;
 import io.quorumlb.ovs.pipeline.SlotSets;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.TrackedConnections;
@@ -67,6 +68,9 @@ public final class OvsDatapath implements Datapath {
     /** Our flows in the last full dump. */
     private FlowMap<InstalledFlow> lastOwn = FlowMap.empty();
 
+    /** Whether the switch may hold client entries; guarded by {@link #callLock}. */
+    private boolean learnsClients;
+
     private volatile boolean closed;
 
     /**
@@ -97,7 +101,7 @@ public final class OvsDatapath implements Datapath {
         this.packetInHandler = new PacketInHandler(owner, zones, intent);
         this.bridge = bridge;
         this.zoneManager = new ConntrackZoneControl(bridge, zones);
-        this.connections = new OvsConnectionTable(bridge, zones, this::execute);
+        this.connections = new OvsConnectionTable(bridge, zones, this::execute, this::dump);
         this.owner = owner;
         this.watcher = watcher;
         this.client = new OpenFlowClient(
@@ -120,7 +124,11 @@ public final class OvsDatapath implements Datapath {
             OpenFlowConnection open = connect();
             // Reset before the request, so that a change after the reply causes a new notification.
             changeNotified.set(false);
-            SwitchSnapshot fullDump = snapshot(open.read(List.of(FlowFilter.ANY)), open.readMeters(), lastOwn);
+            // One request is cheaper than one per table, but would list every client entry.
+            List<FlowFilter> all =
+                    learnsClients || open != fullDumpConnection ? FlowFilter.WITHOUT_CLIENTS : List.of(FlowFilter.ANY);
+            SwitchSnapshot fullDump = snapshot(open.read(all), open.readMeters(), lastOwn);
+            learnsClients = ClientEntries.areLearned(fullDump);
             fullDumpConnection = open;
             lastOwn = fullDump.own();
             zoneManager.onFlowDump(lastOwn);
@@ -155,6 +163,9 @@ public final class OvsDatapath implements Datapath {
         var ours = new ArrayList<InstalledFlow>();
         var foreign = new ArrayList<InstalledFlow>();
         for (InstalledFlow installed : description.flows()) {
+            if (installed.flow().key().table() == FlowKey.CLIENT_TABLE) {
+                continue;
+            }
             if (owner.owns(installed.flow().cookie())) {
                 ours.add(installed);
             } else {
@@ -206,6 +217,7 @@ public final class OvsDatapath implements Datapath {
                 open.putMeter(meter);
             }
             ConntrackZoneControl.Change zones = zoneManager.begin(delta, this::control, open);
+            learnsClients |= delta.add().stream().anyMatch(ClientEntries::isLearning);
             open.commit(delta, owner.value(), owner.mask());
             awaitRevalidation(open);
             zoneManager.end(zones, open);
@@ -254,6 +266,17 @@ public final class OvsDatapath implements Datapath {
             connect().execute(requests);
         } catch (OpenFlowException failed) {
             throw failure("update the connection table of", failed);
+        } finally {
+            callLock.unlock();
+        }
+    }
+
+    private List<InstalledFlow> dump(FlowFilter filter) throws DatapathException {
+        lock();
+        try {
+            return connect().read(List.of(filter)).flows();
+        } catch (OpenFlowException failed) {
+            throw failure("read", failed);
         } finally {
             callLock.unlock();
         }

@@ -22,6 +22,7 @@ final class ConnectionTableFlows {
             DiversionFlows.addShared(flows);
             ConnectionWriteFlows.addShared(intent, flows);
             CopyFlows.addShared(intent, replication, flows);
+            AffinityFlows.addShared(intent, replication, flows);
         });
     }
 

@@ -62,6 +62,7 @@ final class ConntrackFlows {
     static boolean isOlder(FlowKey key) {
         return (key.table() == PipelineTable.HANDOVER.id()
                         || key.table() == PipelineTable.DIVERSION.id()
+                        || key.table() == PipelineTable.CLIENT_CHOICE.id()
                         || key.table() == PipelineTable.DRAIN.id())
                 && (key.priority() == OLDER || key.priority() == LEAVING);
     }

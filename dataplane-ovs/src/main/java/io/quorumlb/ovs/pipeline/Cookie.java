@@ -117,7 +117,11 @@ public final class Cookie {
         /** A counted drop: the packet has no entry while the connection table is being filled. */
         FILLING(0x3a),
         /** A slot that exists only in a handover: it has no owner, or lies beyond the pool's slot count. */
-        HANDOVER_SLOT(0x3b);
+        HANDOVER_SLOT(0x3b),
+        /** Looks up, records or copies a client's member. */
+        AFFINITY(0x4c),
+        /** A client entry, which the switch has learned. */
+        CLIENT(0x4d);
 
         private final int code;
 

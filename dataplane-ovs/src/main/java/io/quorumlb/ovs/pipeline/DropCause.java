@@ -71,6 +71,8 @@ public enum DropCause {
                     PROBE,
                     PROBE_ERROR,
                     CONNECTION_RATE,
+                    AFFINITY,
+                    CLIENT,
                     CONNECTION,
                     COPY,
                     HANDOVER_SLOT,
@@ -137,6 +139,10 @@ public enum DropCause {
                             STORE,
                             REPLY_ENTRY,
                             SEND_COPY,
+                            CLIENT_CHOICE,
+                            CLIENTS,
+                            CLIENT_RECORD,
+                            CLIENT_COPY,
                             FINGERPRINT,
                             MARKER -> DEFECT;
                 };

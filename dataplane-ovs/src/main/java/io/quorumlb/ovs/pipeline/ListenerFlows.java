@@ -82,6 +82,7 @@ final class ListenerFlows {
         if (intent.forwardingOf(listener) != Forwarding.SOURCE_NAT) {
             return new Instruction[] {new Instruction.ApplyActions(actions), Pipeline.goTo(next)};
         }
+        actions.addAll(AffinityFlows.refresh(intent, slots));
         actions.addAll(SourceNatFlows.lookUp(intent, next));
         return new Instruction[] {new Instruction.ApplyActions(actions)};
     }

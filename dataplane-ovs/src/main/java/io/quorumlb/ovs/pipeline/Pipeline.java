@@ -121,6 +121,7 @@ public final class Pipeline {
             if (!pool.equals(other)) {
                 if (other.id() != pool.id()
                         || other.forwarding() != pool.forwarding()
+                        || other.affinity().isPresent() != pool.affinity().isPresent()
                         || !locations(pool).equals(locations(other))) {
                     return Optional.empty();
                 }
@@ -172,6 +173,7 @@ public final class Pipeline {
         SlotSets.add(pool, listeners, flows);
         HandoverFlows.add(pool, listeners, intent.datapath(), intent.zones(), flows);
         ConnectionTableFlows.addPool(pool, listeners, flows);
+        AffinityFlows.addPool(pool, listeners, flows);
         flowsOf(pool.forwarding()).addPool(pool, listeners);
         EgressFlows.addMembers(intent, pool, flows);
         flows.add(GenerationMarker.flow(pool));

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.ovs.flow.FlowKey;
+
 /**
  * The tables of the pipeline. Packets only move to higher numbers. {@code docs/internals/pipeline/} describes each
  * table.
@@ -101,6 +103,14 @@ public enum PipelineTable {
     RECEIVE_COPY(90),
     /** Applies a copy to the connection table. */
     APPLY_COPY(91),
+    /** Subroutine: chooses between a client's recorded member and the slot's owner. */
+    CLIENT_CHOICE(105),
+    /** Subroutine: loads a client's recorded member. The switch learns all of its flows. */
+    CLIENTS(FlowKey.CLIENT_TABLE),
+    /** Subroutine: records a client's member. */
+    CLIENT_RECORD(107),
+    /** Subroutine: copies a client entry to the peers. */
+    CLIENT_COPY(108),
     /** Shows which generation the switch holds; no packet reaches it. */
     MARKER(250);
 

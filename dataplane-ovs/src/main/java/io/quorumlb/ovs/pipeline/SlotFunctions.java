@@ -111,13 +111,15 @@ public final class SlotFunctions {
             SlotFunction function, ServedPool pool, ServedListener listener, int priority, Match match) {
         var key = new FlowKey(PipelineTable.SLOT_FUNCTION.id(), priority, match);
         long cookie = Cookie.of(Cookie.Kind.LISTENER, pool.id(), listener.id());
+        List<Action> hash = new ArrayList<>(AffinityFlows.intercept(pool));
+        hash.add(multipath(pool, listener.hash()));
         return usesGroup(function, listener)
                 ? new Flow(key, cookie, List.of(Instruction.ApplyActions.of(new Action.ToGroup(groupOf(pool.id())))))
                 : new Flow(
                         key,
                         cookie,
                         List.of(
-                                Instruction.ApplyActions.of(multipath(pool, listener.hash())),
+                                new Instruction.ApplyActions(hash),
                                 new Instruction.GotoTable(PipelineTable.SLOTS.id())));
     }
 

@@ -67,7 +67,7 @@ public final class SlotSets {
     /** Returns all meters that our flows may use. */
     public static List<Meter> meters() {
         return Stream.concat(
-                        Stream.of(REJECT_METER, SourceNatFlows.RELEASE_METER, CopyFlows.METER),
+                        Stream.of(REJECT_METER, SourceNatFlows.RELEASE_METER, CopyFlows.METER, AffinityFlows.METER),
                         ResponderFlows.meters().stream())
                 .toList();
     }

@@ -12,6 +12,7 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.connection.ClientAffinity;
 import io.quorumlb.ovs.connection.ListenerHandover;
 import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.connection.Replication;
@@ -510,6 +511,11 @@ public record SwitchIntent(
                             .flatMap(PoolTracking::previousOwners)
                             .map(SlotTable::slots)
                             .orElse(0));
+        }
+
+        /** Returns the pool's client affinity, if it has any. */
+        public Optional<ClientAffinity> affinity() {
+            return tracking.flatMap(PoolTracking::affinity);
         }
 
         /** Returns this pool with another forwarding mode. */

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.kernel;
 
+import io.quorumlb.ovs.pipeline.AffinityPacketsTest;
 import io.quorumlb.ovs.pipeline.ConnectionRatePacketsTest;
 import io.quorumlb.ovs.pipeline.ConnectionTablePacketsTest;
 import io.quorumlb.ovs.pipeline.DirectPacketsTest;
@@ -38,6 +39,7 @@ class KernelDatapathTest {
             SourceNatPacketsTest.class,
             OwnedVipPacketsTest.class,
             DirectPacketsTest.class,
+            AffinityPacketsTest.class,
             ConnectionRatePacketsTest.class,
             SegmentClientPacketsTest.class);
 

@@ -11,6 +11,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.connection.ClientAffinity;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
@@ -30,6 +31,7 @@ import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -54,6 +56,8 @@ class PipelineDocumentTest {
                     remembering(Optional.empty()),
                     replicated(DatapathType.NETDEV),
                     replicated(DatapathType.SYSTEM),
+                    withAffinity(Forwarding.NAT),
+                    withAffinity(Forwarding.SOURCE_NAT),
                     ownedVip(1),
                     ownedVip(2),
                     sharing(IpFamily.IPV4),
@@ -132,6 +136,19 @@ class PipelineDocumentTest {
                         flat.slotFunction(),
                         datapath)
                 .with(TrackingFixture.replication(1).withFilling(true));
+    }
+
+    /** Returns a node whose pool has client affinity and a drained member. */
+    private static SwitchIntent withAffinity(Forwarding mode) {
+        ServedPool before = FlatFixture.pool(7, mode, IpFamily.IPV4, 8080, 1, 2);
+        ServedPool after = TrackingFixture.handingOver(1, before, TrackingFixture.reweighted(before, 256, 0, 10));
+        var affinity = new ClientAffinity(Duration.ofMinutes(5), new TreeSet<>(List.of(71, 72)));
+        return FlatFixture.intent(
+                        1,
+                        List.of(TestIntents.listener(
+                                1, 7, FlatFixture.vip(IpFamily.IPV4), Traffic.port(Protocol.TCP, 80))),
+                        List.of(after.with(after.tracking().orElseThrow().with(affinity))))
+                .with(TrackingFixture.replication(1));
     }
 
     /** Returns a node with two VIPs that lead to one port of each member. */

@@ -4,6 +4,7 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.connection.Replication;
+import io.quorumlb.ovs.connection.StoredClient;
 import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
@@ -107,6 +108,13 @@ final class DevSwitch implements Datapath {
         public List<StoredEntry> read(int part) throws DatapathException {
             synchronized (DevSwitch.this) {
                 return model.connections().read(part);
+            }
+        }
+
+        @Override
+        public List<StoredClient> clients(int pool) throws DatapathException {
+            synchronized (DevSwitch.this) {
+                return model.connections().clients(pool);
             }
         }
 

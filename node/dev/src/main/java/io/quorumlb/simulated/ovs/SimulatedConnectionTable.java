@@ -5,12 +5,14 @@ import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.CopyFrame;
 import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.connection.Replication;
+import io.quorumlb.ovs.connection.StoredClient;
 import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Ports;
 import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.pipeline.ClientEntries;
 import java.util.List;
 
 /** The connection table of a simulated switch, in the default zones. Copies pass the installed flows. */
@@ -42,6 +44,14 @@ final class SimulatedConnectionTable implements ConnectionTable {
     public List<StoredEntry> read(int part) throws DatapathException {
         access.require();
         return model.conntrack().entries(ZONES.get(part));
+    }
+
+    @Override
+    public List<StoredClient> clients(int pool) throws DatapathException {
+        access.require();
+        return model.clientFlows(ClientEntries.cookie(pool, 0), ClientEntries.POOL_MASK).stream()
+                .flatMap(flow -> ClientEntries.read(flow).stream())
+                .toList();
     }
 
     @Override
