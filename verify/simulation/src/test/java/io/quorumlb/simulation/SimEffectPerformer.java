@@ -66,6 +66,9 @@ final class SimEffectPerformer {
                 .withMembership(ClusterMembership.configured(addresses))
                 // The first release says nothing of its folder.
                 .withDisk(featureLevel == 0 ? "" : "folder of " + self)
+                .withRandomTag(new SeededRandom(world.settings.seed())
+                        .fork("tag of " + self)
+                        .between(1, Long.MAX_VALUE))
                 .withFeatureLevel(featureLevel);
     }
 

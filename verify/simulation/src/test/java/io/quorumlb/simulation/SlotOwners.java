@@ -19,6 +19,7 @@ final class SlotOwners {
     private static final int SLOTS_TABLE = 11;
     private static final int HANDOVER_TABLE = 12;
     private static final int MEMBER_TABLE = 13;
+    private static final int ROUTE_TABLE = 79;
 
     private SlotOwners() {}
 
@@ -87,7 +88,8 @@ final class SlotOwners {
                         }
                     }
                 }
-                case Instruction.GotoTable(int table) -> handedOver = table == MEMBER_TABLE || table == HANDOVER_TABLE;
+                case Instruction.GotoTable(int table) ->
+                    handedOver = table == MEMBER_TABLE || table == HANDOVER_TABLE || table == ROUTE_TABLE;
                 case Instruction.Unrecognised _ -> {
                     // Of somebody else.
                 }

@@ -6,6 +6,7 @@ import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.state.StateWatch;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Function;
@@ -56,13 +57,14 @@ final class DevNode {
             // Two starts within a millisecond need different incarnations.
             incarnation = Math.max(incarnation + 1, System.currentTimeMillis());
             var settings = new NodeSettings(
-                    "dev",
-                    id,
-                    shared.nodes(),
-                    incarnation,
-                    DevNetwork.UPLINK,
-                    DevNetwork.nextHops(),
-                    network.attachments());
+                            "dev",
+                            id,
+                            shared.nodes(),
+                            incarnation,
+                            DevNetwork.UPLINK,
+                            DevNetwork.nextHops(),
+                            network.attachments())
+                    .withRandomTag(new SecureRandom().nextLong());
             process = Optional.of(DevController.start(this, settings));
         }
     }

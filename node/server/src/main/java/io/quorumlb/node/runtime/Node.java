@@ -57,6 +57,7 @@ import io.quorumlb.proto.v1.Examination;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -131,7 +132,8 @@ public final class Node {
         NodeSettings settings = effective
                 .settings(incarnation)
                 .withIdentity(bootstrap.identity())
-                .withDisk(logDirectory.id());
+                .withDisk(logDirectory.id())
+                .withRandomTag(new SecureRandom().nextLong());
         new Node(effective, bootstrap, settings, logDirectory).run();
     }
 
