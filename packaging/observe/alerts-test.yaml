@@ -105,6 +105,22 @@ tests:
               runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbsourceportsexhausted
       - {eval_time: 13m, alertname: QuorumlbSourcePortsExhausted}
 
+  - name: a connection table raises its alert once it has stayed nearly full
+    external_url: http://prometheus.example.com:9090
+    interval: 15s
+    input_series:
+      - {series: 'quorumlb_connection_table_usage_ratio{job="quorumlb",instance="a"}', values: "0.95+0x20"}
+      - {series: 'quorumlb_connection_table_usage_ratio{job="quorumlb",instance="b"}', values: "0.85+0x20"}
+    alert_rule_test:
+      - {eval_time: 45s, alertname: QuorumlbConnectionTableFull}
+      - eval_time: 3m
+        alertname: QuorumlbConnectionTableFull
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlb, instance: a}
+            exp_annotations:
+              summary: The connection table of a is nearly full. Run lbctl doctor.
+              runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbconnectiontablefull
+
   - name: a probe that keeps throwing raises both of its alerts
     external_url: http://prometheus.example.com:9090
     interval: 15s

@@ -85,6 +85,14 @@ groups:
           summary: Source NAT on {{ $labels.instance }} drops new connections for lack of ports. Run lbctl doctor.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbsourceportsexhausted'
 
+      - alert: QuorumlbConnectionTableFull
+        expr: quorumlb_connection_table_usage_ratio >= 0.9
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The connection table of {{ $labels.instance }} is nearly full. Run lbctl doctor.
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbconnectiontablefull'
+
       - alert: QuorumlbEffectFails
         expr: sum by (job, instance) (increase(quorumlb_events_total{code="effect-failed"}[10m])) > 0
         for: 1m

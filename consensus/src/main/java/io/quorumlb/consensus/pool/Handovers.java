@@ -63,6 +63,11 @@ public record Handovers(
                                 epoch, next.revision, millis, Optional.empty(), new TreeMap<>(), new TreeMap<>()));
     }
 
+    /** Returns true for the epoch of a handover that begins after this state. Epochs wrap around. */
+    public boolean isFuture(int epoch) {
+        return epoch >= 1 && epoch <= EPOCH_MAX && Math.floorMod(epoch - lastEpoch - 1, EPOCH_MAX) < EPOCH_MAX / 2;
+    }
+
     /** Returns a copy with a pool's handover replaced. */
     public Handovers withPool(int poolId, PoolHandover handover) {
         return withPools(pools.with(poolId, handover));

@@ -23,11 +23,12 @@ public record CopyFrame(long tag, CopyKind kind, ConnectionEntry entry) {
 
     private static final int HEADER_BYTES = 14 + 24;
     private static final int MAC_BITS = 48;
-    private static final int TCP_RST = 0x04;
+    private static final int TCP_FIN = 0x01;
     private static final int TCP_ACK = 0x10;
 
     /** Returns the frame between two nodes, without check sequence. */
     public byte[] bytes(MacAddress source, MacAddress destination) {
+        // Linux would reject a reset, because its sequence number is unknown.
         byte[] inner = new TransportFrame(
                         new MacAddress(entry.labelHigh() >>> MAC_BITS),
                         new MacAddress(entry.labelHigh() & ((1L << MAC_BITS) - 1)),
@@ -36,7 +37,7 @@ public record CopyFrame(long tag, CopyKind kind, ConnectionEntry entry) {
                         entry.protocol().number(),
                         entry.clientPort(),
                         entry.vipPort())
-                .bytes(kind == CopyKind.CLOSE ? TCP_RST | TCP_ACK : TCP_ACK);
+                .bytes(kind == CopyKind.CLOSE ? TCP_FIN | TCP_ACK : TCP_ACK);
         return new FrameWriter(HEADER_BYTES + inner.length)
                 .mac(destination)
                 .mac(source)

@@ -17,18 +17,31 @@ import org.jspecify.annotations.Nullable;
  * @param ports ports by interface name
  * @param groups groups in our ID range, by ID
  * @param meters meters in the same ID range, by ID
+ * @param otherMeters all other meters, including our fixed ones; only their counters are used
  */
 public record SwitchSnapshot(
         FlowMap<InstalledFlow> own,
         List<InstalledFlow> foreign,
         SortedMap<String, SwitchPort> ports,
         SortedMap<Integer, Group> groups,
-        SortedMap<Integer, InstalledMeter> meters) {
+        SortedMap<Integer, InstalledMeter> meters,
+        SortedMap<Integer, InstalledMeter> otherMeters) {
     public SwitchSnapshot {
         foreign = Collections.unmodifiableList(new ArrayList<>(foreign));
         ports = Collections.unmodifiableSortedMap(new TreeMap<>(ports));
         groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
         meters = Collections.unmodifiableSortedMap(new TreeMap<>(meters));
+        otherMeters = Collections.unmodifiableSortedMap(new TreeMap<>(otherMeters));
+    }
+
+    /** Creates the snapshot of a switch without other meters. */
+    public SwitchSnapshot(
+            FlowMap<InstalledFlow> own,
+            List<InstalledFlow> foreign,
+            SortedMap<String, SwitchPort> ports,
+            SortedMap<Integer, Group> groups,
+            SortedMap<Integer, InstalledMeter> meters) {
+        this(own, foreign, ports, groups, meters, new TreeMap<>());
     }
 
     /** Creates the snapshot of a switch without meters. */

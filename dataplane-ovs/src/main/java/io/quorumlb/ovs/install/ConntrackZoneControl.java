@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.install;
 
+import io.quorumlb.linux.KernelConntrack;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
@@ -14,25 +15,32 @@ import io.quorumlb.ovs.openflow.OpenFlowException;
 import io.quorumlb.ovs.pipeline.TrackedConnections;
 import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Manages the conntrack zones that a bridge's flows use. A zone is configured and flushed before the first flow uses
- * it, and flushed again after the last one. Zones outside the node's own range are never touched. Not thread-safe,
+ * it, and flushed again after the last one. The zones of the connection table are configured, but never
+ * flushed: the sweep deletes their stale entries. Zones outside the node's own range are never touched. Not thread-safe,
  * except for {@link #count}.
  */
 final class ConntrackZoneControl {
     private static final Duration COUNT_TIMEOUT = Duration.ofMillis(500);
     private static final Logger LOG = LoggerFactory.getLogger(ConntrackZoneControl.class);
+
+    /** Stands for the zones of the connection table, whose flows take their zone from a register. */
+    private static final int TABLE = Action.Conntrack.ZONE_IN_REGISTER;
 
     private final OvsBridge bridge;
     private final ConntrackZones zones;
@@ -71,6 +79,14 @@ final class ConntrackZoneControl {
         dump = Optional.of(flows);
     }
 
+    /** Configures the zones in use again. A switch that restarts may get its flows back, but not these settings. */
+    void onNewConnection(Control control) {
+        SortedSet<Integer> used = inUse(users());
+        if (!used.isEmpty()) {
+            configure(control, limits(used));
+        }
+    }
+
     /** Prepares the zones that a change starts to use: entries of an earlier handover would misdirect connections. */
     Change begin(FlowDelta delta, Control control, OpenFlowConnection flows) throws OpenFlowException {
         SortedSet<Integer> before = inUse(users());
@@ -80,11 +96,11 @@ final class ConntrackZoneControl {
         SortedSet<Integer> after = inUse(next);
         SortedSet<Integer> acquired = without(after, before);
         if (!acquired.isEmpty()) {
-            configure(control, acquired);
+            configure(control, limits(acquired));
         }
         for (int zone : without(acquired, clean)) {
             // On the kernel datapath, source NAT connections outlive a restart of the switch and the controller.
-            if (!isSourceNat(zone)) {
+            if (!isSourceNat(zone) && !holdsTable(zone, after)) {
                 flows.flushZone(zone);
             }
             clean.add(zone);
@@ -92,11 +108,20 @@ final class ConntrackZoneControl {
         SortedSet<Integer> released = without(before, after);
         // Cleared here because the change may be committed without reaching end().
         clean.removeAll(released);
+        released.removeIf(zone -> holdsTable(zone, after));
         return new Change(next, released);
     }
 
     private boolean isSourceNat(int zone) {
         return zone == zones.clientSide() || zone == zones.memberSide();
+    }
+
+    /** Without a configured range, a few high pool IDs share their zones with the table. */
+    private boolean holdsTable(int zone, SortedSet<Integer> inUse) {
+        return zone == TABLE
+                || (inUse.contains(TABLE)
+                        && (zone == zones.replies()
+                                || zones.table(DatapathType.NETDEV).contains(zone)));
     }
 
     /** Flushes the zones that a committed change has released. */
@@ -117,10 +142,27 @@ final class ConntrackZoneControl {
     /** Returns the number of entries per zone; none if the switch does not respond within half a second. */
     TrackedConnections count() {
         try (var control = UnixControl.open(bridge.controlSocket(), COUNT_TIMEOUT)) {
-            return TrackedConnections.parse(zones, control.call("dpctl/ct-get-limits", datapath(control)));
+            String datapath = datapath(control);
+            var counted = TrackedConnections.parse(zones, control.call("dpctl/ct-get-limits", datapath));
+            return isKernel(datapath) ? withKernelUsage(counted) : counted;
         } catch (UnixControlException _) {
             return TrackedConnections.parse(zones, "");
         }
+    }
+
+    private static TrackedConnections withKernelUsage(TrackedConnections counted) {
+        try {
+            long max = KernelConntrack.entriesMax();
+            return max == 0
+                    ? counted
+                    : counted.with(new TrackedConnections.Usage(max, (double) KernelConntrack.entries() / max));
+        } catch (IOException _) {
+            return counted;
+        }
+    }
+
+    private static boolean isKernel(String datapath) {
+        return datapath.startsWith(DatapathType.SYSTEM.ovsName());
     }
 
     private Map<FlowKey, List<Integer>> users() {
@@ -136,17 +178,23 @@ final class ConntrackZoneControl {
         List<Integer> used = new ArrayList<>();
         for (Instruction instruction : flow.instructions()) {
             if (instruction instanceof Instruction.ApplyActions(var actions)) {
-                for (Action action : actions) {
-                    if (action instanceof Action.Conntrack track && zones.contains(track.zone())) {
-                        used.add(track.zone());
-                    }
-                }
+                addZones(actions, used);
             }
         }
         if (!used.isEmpty()) {
             into.put(flow.key(), used);
         } else if (!into.isEmpty()) {
             into.remove(flow.key());
+        }
+    }
+
+    private void addZones(List<Action> actions, List<Integer> used) {
+        for (Action action : actions) {
+            if (action instanceof Action.Conntrack track && (track.zone() == TABLE || zones.contains(track.zone()))) {
+                used.add(track.zone());
+            } else if (action instanceof Action.Clone(var inner)) {
+                addZones(inner, used);
+            }
         }
     }
 
@@ -168,38 +216,52 @@ final class ConntrackZoneControl {
         return type + "@ovs-" + type;
     }
 
+    /** Returns the entry limits of zones on the userspace datapath. */
+    private SortedMap<Integer, Integer> limits(SortedSet<Integer> acquired) {
+        SortedMap<Integer, Integer> limits = new TreeMap<>();
+        for (int zone : acquired) {
+            if (zone == TABLE) {
+                zones.table(DatapathType.NETDEV).forEach(shard -> limits.put(shard, TrackedConnections.SHARD_MAX));
+                limits.put(zones.replies(), TrackedConnections.TABLE_MAX);
+            } else {
+                limits.putIfAbsent(
+                        zone, isSourceNat(zone) ? TrackedConnections.SOURCE_NAT_MAX : TrackedConnections.MAX);
+            }
+        }
+        return limits;
+    }
+
     /** A failure only logs a warning: the flows matter more, because they take dead members out of the table. */
-    private void configure(Control control, SortedSet<Integer> acquired) {
+    private void configure(Control control, SortedMap<Integer, Integer> limits) {
         try {
             UnixControl open = control.open();
             String datapath = datapath(open);
-            if (datapath.startsWith(DatapathType.SYSTEM.ovsName())) {
+            if (isKernel(datapath)) {
                 // Linux needs neither setting, and with a limit it would scan the zone for each new connection.
                 return;
             }
             // Conntrack sees one direction only. Each start of the switch turns the check on again.
             var _ = open.call("dpctl/ct-disable-tcp-seq-chk", datapath);
-            setLimits(open, datapath, acquired);
+            setLimits(open, datapath, limits);
         } catch (UnixControlException failed) {
             LOG.warn(
                     "event=conntrack-not-configured connections may break in zones {}: {}",
-                    acquired,
+                    limits.keySet(),
                     failed.getMessage());
         }
     }
 
     /** From Open vSwitch 3.3, this command is rejected once the database has a limit for any zone of the datapath. */
-    private void setLimits(UnixControl control, String datapath, SortedSet<Integer> acquired) {
+    private void setLimits(UnixControl control, String datapath, SortedMap<Integer, Integer> limits) {
         try {
-            for (int zone : acquired) {
-                int limit = isSourceNat(zone) ? TrackedConnections.SOURCE_NAT_MAX : TrackedConnections.MAX;
-                var _ = control.call("dpctl/ct-set-limits", datapath, "zone=%d,limit=%d".formatted(zone, limit));
-            }
+            List<String> arguments = new ArrayList<>(List.of(datapath));
+            limits.forEach((zone, limit) -> arguments.add("zone=%d,limit=%d".formatted(zone, limit)));
+            var _ = control.call("dpctl/ct-set-limits", arguments.toArray(String[]::new));
         } catch (UnixControlException failed) {
             LOG.warn(
                     "event=conntrack-limit-not-set zones {} keep the switch's default limit; 'ovs-vsctl set-zone-limit'"
                             + " sets a limit: {}",
-                    acquired,
+                    limits.keySet(),
                     failed.getMessage());
         }
     }

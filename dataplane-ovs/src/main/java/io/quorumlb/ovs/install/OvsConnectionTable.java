@@ -1,8 +1,8 @@
 package io.quorumlb.ovs.install;
 
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.connection.ConnectionEntry;
-import io.quorumlb.ovs.connection.ConntrackListing;
 import io.quorumlb.ovs.connection.CopyFrame;
 import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.connection.Replication;
@@ -10,24 +10,21 @@ import io.quorumlb.ovs.connection.StoredClient;
 import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.ConntrackZones;
-import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.openflow.FlowFilter;
 import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.openflow.PacketInResponse;
 import io.quorumlb.ovs.pipeline.ClientEntries;
-import io.quorumlb.ovs.unixctl.UnixControl;
-import io.quorumlb.ovs.unixctl.UnixControlException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The connection table of an Open vSwitch bridge. It lists entries through the control socket, and changes them with
- * OpenFlow requests in small batches.
+ * The connection table of an Open vSwitch bridge. It changes entries with OpenFlow requests in small batches.
  */
 final class OvsConnectionTable implements ConnectionTable {
     /** The userspace datapath forwards between two batches, and a flow change waits for one batch at most. */
@@ -51,13 +48,13 @@ final class OvsConnectionTable implements ConnectionTable {
         List<InstalledFlow> flows(FlowFilter filter) throws DatapathException;
     }
 
-    private final OvsBridge bridge;
+    private final ConntrackReader reader;
     private final ConntrackZones zones;
     private final Requests requests;
     private final Dumps dumps;
 
-    OvsConnectionTable(OvsBridge bridge, ConntrackZones zones, Requests requests, Dumps dumps) {
-        this.bridge = bridge;
+    OvsConnectionTable(ConntrackReader reader, ConntrackZones zones, Requests requests, Dumps dumps) {
+        this.reader = reader;
         this.zones = zones;
         this.requests = requests;
         this.dumps = dumps;
@@ -65,29 +62,12 @@ final class OvsConnectionTable implements ConnectionTable {
 
     @Override
     public int parts() throws DatapathException {
-        return zones.table(datapath()).size();
+        return zones.table(reader.datapath()).size();
     }
 
     @Override
     public List<StoredEntry> read(int part) throws DatapathException {
-        DatapathType datapath = datapath();
-        int zone = zones.table(datapath).get(part);
-        try (var control = UnixControl.open(bridge.controlSocket(), bridge.timeout())) {
-            return control.call(
-                            "dpctl/dump-conntrack",
-                            "-s",
-                            datapath.ovsName() + "@ovs-" + datapath.ovsName(),
-                            "zone=" + zone)
-                    .lines()
-                    .flatMap(line -> ConntrackListing.parse(line).stream())
-                    .toList();
-        } catch (UnixControlException | IllegalArgumentException failed) {
-            throw new DatapathException(
-                    DatapathException.Outcome.UNREACHABLE,
-                    "cannot list conntrack zone %d of bridge %s: %s"
-                            .formatted(zone, bridge.name(), failed.getMessage()),
-                    failed);
-        }
+        return reader.read(zones.table(reader.datapath()).get(part));
     }
 
     @Override
@@ -135,11 +115,11 @@ final class OvsConnectionTable implements ConnectionTable {
         if (entries.isEmpty()) {
             return;
         }
-        List<Integer> table = zones.table(datapath());
-        // The switch takes port 0 for a wildcard. Such an entry is left to its timeout.
+        List<Integer> table = zones.table(reader.datapath());
+        // The switch takes port 0 and the unspecified address for wildcards. Such an entry is left to its timeout.
         execute(
                 entries,
-                entry -> entry.clientPort() == 0 || entry.vipPort() == 0
+                entry -> entry.clientPort() == 0 || entry.vipPort() == 0 || isUnspecified(entry.client())
                         ? Stream.empty()
                         : Stream.of(new PacketInResponse.FlushConnection(
                                 table.get(entry.part(table.size())),
@@ -148,6 +128,11 @@ final class OvsConnectionTable implements ConnectionTable {
                                 entry.protocol().number(),
                                 entry.clientPort(),
                                 entry.vipPort())));
+    }
+
+    private static boolean isUnspecified(IpAddress address) {
+        byte[] bytes = address.bytes();
+        return Arrays.equals(bytes, new byte[bytes.length]);
     }
 
     private void execute(List<ConnectionEntry> entries, Function<ConnectionEntry, Stream<PacketInResponse>> toRequests)
@@ -171,14 +156,5 @@ final class OvsConnectionTable implements ConnectionTable {
             throw new DatapathException(
                     DatapathException.Outcome.UNKNOWN, "interrupted between two batches of connections", interrupted);
         }
-    }
-
-    private DatapathType datapath() throws DatapathException {
-        String type = BridgeTypes.read(bridge).datapath();
-        if (type.isEmpty()) {
-            throw new DatapathException(
-                    DatapathException.Outcome.UNREACHABLE, "bridge " + bridge.name() + " does not exist");
-        }
-        return type.equals(DatapathType.SYSTEM.ovsName()) ? DatapathType.SYSTEM : DatapathType.NETDEV;
     }
 }

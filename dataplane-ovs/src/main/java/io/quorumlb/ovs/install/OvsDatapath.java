@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.install;
 
+import io.quorumlb.linux.KernelConntrack;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Flow;
@@ -59,6 +60,7 @@ public final class OvsDatapath implements Datapath {
     private final AtomicBoolean changeNotified = new AtomicBoolean();
     private final PacketInHandler packetInHandler;
     private final ConntrackZoneControl zoneManager;
+    private final ConntrackReader conntrack;
     private final ConnectionTable connections;
     private final ReentrantLock callLock = new ReentrantLock(true);
     private volatile @Nullable OpenFlowConnection connection;
@@ -98,10 +100,22 @@ public final class OvsDatapath implements Datapath {
             ConntrackZones zones,
             SwitchWatcher watcher,
             Supplier<Optional<SwitchIntent>> intent) {
+        this(bridge, owner, zones, watcher, intent, KernelConntrack::read);
+    }
+
+    /** Creates the datapath of a switch in another network namespace than the caller's. */
+    public OvsDatapath(
+            OvsBridge bridge,
+            CookieOwner owner,
+            ConntrackZones zones,
+            SwitchWatcher watcher,
+            Supplier<Optional<SwitchIntent>> intent,
+            KernelZones kernel) {
         this.packetInHandler = new PacketInHandler(owner, zones, intent);
         this.bridge = bridge;
         this.zoneManager = new ConntrackZoneControl(bridge, zones);
-        this.connections = new OvsConnectionTable(bridge, zones, this::execute, this::dump);
+        this.conntrack = new ConntrackReader(bridge, kernel);
+        this.connections = new OvsConnectionTable(conntrack, zones, this::execute, this::dump);
         this.owner = owner;
         this.watcher = watcher;
         this.client = new OpenFlowClient(
@@ -129,9 +143,12 @@ public final class OvsDatapath implements Datapath {
                     learnsClients || open != fullDumpConnection ? FlowFilter.WITHOUT_CLIENTS : List.of(FlowFilter.ANY);
             SwitchSnapshot fullDump = snapshot(open.read(all), open.readMeters(), lastOwn);
             learnsClients = ClientEntries.areLearned(fullDump);
-            fullDumpConnection = open;
             lastOwn = fullDump.own();
             zoneManager.onFlowDump(lastOwn);
+            if (open != fullDumpConnection) {
+                zoneManager.onNewConnection(this::control);
+            }
+            fullDumpConnection = open;
             return fullDump;
         } catch (OpenFlowException failed) {
             throw failure("read", failed);
@@ -184,7 +201,9 @@ public final class OvsDatapath implements Datapath {
         }
         var meters = new TreeMap<>(allMeters);
         meters.keySet().removeIf(id -> !owner.ownsMeter(id));
-        return new SwitchSnapshot(sorted(ours, last), foreign, ports, groups, meters);
+        var otherMeters = new TreeMap<>(allMeters);
+        otherMeters.keySet().removeIf(owner::ownsMeter);
+        return new SwitchSnapshot(sorted(ours, last), foreign, ports, groups, meters, otherMeters);
     }
 
     /** Sorts flows. Those from the previous dump keep their order, because re-sorting 100,000 flows is slow. */
@@ -427,6 +446,7 @@ public final class OvsDatapath implements Datapath {
             open.close();
         }
         closeControl();
+        conntrack.close();
         client.close();
     }
 }

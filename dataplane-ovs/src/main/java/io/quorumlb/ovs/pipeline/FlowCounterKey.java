@@ -56,6 +56,9 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
     /** Echo requests to VIPs and gateway addresses that the switch replied to. */
     record Echoed() implements FlowCounterKey {}
 
+    /** Copies of connections. */
+    record Copies(CopyEvent event) implements FlowCounterKey {}
+
     /**
      * Dropped packets.
      *
@@ -114,6 +117,9 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
         }
         if (table == PipelineTable.ECHO.id() && Cookie.isKind(cookie, Cookie.Kind.ECHO)) {
             return List.of(new Echoed());
+        }
+        if (Cookie.isKind(cookie, Cookie.Kind.COPY)) {
+            return List.of(new Copies(table == PipelineTable.SEND_COPY.id() ? CopyEvent.MADE : CopyEvent.RECEIVED));
         }
         if (Cookie.isKind(cookie, Cookie.Kind.HANDOVER) && Cookie.object(cookie) != 0) {
             return List.of(DrainCounterFlows.counted(flow.key(), Cookie.object(cookie)));
@@ -178,6 +184,7 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
             case Older _ -> 6;
             case Heard _ -> 7;
             case Ended _ -> 8;
+            case Copies _ -> 9;
         };
     }
 
@@ -194,6 +201,7 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
             case Replied one -> Replied.ORDER.compare(one, (Replied) other);
             case Returned one -> Returned.ORDER.compare(one, (Returned) other);
             case Echoed _ -> 0;
+            case Copies one -> one.event().compareTo(((Copies) other).event());
             case Dropped one -> Dropped.ORDER.compare(one, (Dropped) other);
             case Older one -> Older.ORDER.compare(one, (Older) other);
             case Heard one -> Heard.ORDER.compare(one, (Heard) other);

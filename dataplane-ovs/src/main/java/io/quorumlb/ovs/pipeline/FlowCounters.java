@@ -79,7 +79,9 @@ public final class FlowCounters {
         addIncreases(before, first, increases);
         addIncreases(after, second, increases);
         addMeterDrops(snapshot, increases);
-        return new FlowCounters(first, second, snapshot.meters(), mergeTotals(increases, exists));
+        SortedMap<Integer, InstalledMeter> allMeters = new TreeMap<>(snapshot.meters());
+        allMeters.putAll(snapshot.otherMeters());
+        return new FlowCounters(first, second, allMeters, mergeTotals(increases, exists));
     }
 
     /** A flow also counts the packets that its meter drops, so only the meter has their number. */
@@ -96,6 +98,12 @@ public final class FlowCounters {
                 new FlowCounterKey.Dropped(DropCause.RATE_LIMIT, PipelineTable.CONNECTION_RATE.id(), pool, 0),
                 increase(dropped(meters.get(meter)), dropped(snapshot.meters().get(meter))),
                 PacketCount::plus));
+        InstalledMeter copies = snapshot.otherMeters().get(CopyFlows.METER.id());
+        if (copies != null) {
+            increases.put(
+                    new FlowCounterKey.Copies(CopyEvent.DROPPED),
+                    increase(dropped(meters.get(CopyFlows.METER.id())), dropped(copies)));
+        }
     }
 
     private static PacketCount dropped(@Nullable InstalledMeter meter) {

@@ -113,7 +113,12 @@ public final class ReadBack {
     public static SwitchSnapshot merge(SwitchSnapshot full, SortedSet<Integer> pools, SwitchSnapshot partial) {
         FlowMap<InstalledFlow> others = full.own().filtered(inPools(pools).negate());
         return new SwitchSnapshot(
-                others.with(partial.own()), full.foreign(), partial.ports(), partial.groups(), partial.meters());
+                others.with(partial.own()),
+                full.foreign(),
+                partial.ports(),
+                partial.groups(),
+                partial.meters(),
+                partial.otherMeters());
     }
 
     /** Returns our flows whose cookies name one of the pools, without counters. */

@@ -10,6 +10,7 @@ import io.quorumlb.ovs.pipeline.OwnedVipPacketsTest;
 import io.quorumlb.ovs.pipeline.RealPacketsTest;
 import io.quorumlb.ovs.pipeline.SegmentClientPacketsTest;
 import io.quorumlb.ovs.pipeline.SourceNatPacketsTest;
+import io.quorumlb.ovs.pipeline.SweepPacketsTest;
 import io.quorumlb.ovs.pipeline.SwitchLifecycleTest;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
@@ -40,6 +41,7 @@ class KernelDatapathTest {
             OwnedVipPacketsTest.class,
             DirectPacketsTest.class,
             AffinityPacketsTest.class,
+            SweepPacketsTest.class,
             ConnectionRatePacketsTest.class,
             SegmentClientPacketsTest.class);
 

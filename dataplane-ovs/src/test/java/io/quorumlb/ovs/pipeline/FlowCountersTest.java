@@ -10,12 +10,15 @@ import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.FlowMap;
 import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.InstalledMeter;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -43,6 +46,20 @@ class FlowCountersTest {
                                 .with(Field.TCP_DST, port)),
                 Cookie.of(Cookie.Kind.LISTENER, 1, id),
                 List.of());
+    }
+
+    @Test
+    void droppedCopiesAreTakenFromTheirMeterAcrossItsResets() {
+        FlowCounters counters = FlowCounters.none();
+        for (long dropped : new long[] {5, 7, 1}) {
+            var meters = new TreeMap<>(
+                    Map.of(CopyFlows.METER.id(), new InstalledMeter(Optional.of(CopyFlows.METER), dropped, 0)));
+            counters = counters.read(
+                    new SwitchSnapshot(
+                            FlowMap.empty(), List.of(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), meters),
+                    _ -> true);
+        }
+        assertEquals(Map.of(new FlowCounterKey.Copies(CopyEvent.DROPPED), new PacketCount(8, 0)), counters.totals());
     }
 
     private static Flow ofMember(Cookie.Kind kind) {

@@ -2,9 +2,11 @@ package io.quorumlb.ovs.testbed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlb.linux.KernelConntrack;
 import io.quorumlb.linux.SharedInterface;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.install.CookieOwner;
@@ -89,7 +91,12 @@ public final class FlatNode implements AutoCloseable {
     public OvsDatapath datapath() {
         if (datapath == null) {
             datapath = new OvsDatapath(
-                    bridge(), new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK), SwitchWatcher.none(), () -> intent);
+                    bridge(),
+                    new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
+                    new ConntrackZones.ByPoolId(),
+                    SwitchWatcher.none(),
+                    () -> intent,
+                    (zone, entriesMax) -> host.namespace().call(() -> KernelConntrack.read(zone, entriesMax)));
             DualStackLab.connected(datapath);
         }
         return datapath;

@@ -30,6 +30,7 @@ import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.doctor.ConnectionTableFindings;
 import io.quorumlb.node.doctor.Doctor;
 import io.quorumlb.node.doctor.MembershipFindings;
 import io.quorumlb.node.peer.FormerNodes;
@@ -53,6 +54,7 @@ import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.ovsdb.DatabaseClient;
 import io.quorumlb.ovs.ovsdb.DatabaseWatcher;
 import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.TrackedConnections;
 import io.quorumlb.proto.v1.Examination;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -183,12 +185,21 @@ public final class Node {
                         new DatabaseWatcher(
                                 database -> controller.deliver(new NodeEvent.DatabaseRead(database)),
                                 reason -> controller.deliver(new NodeEvent.DatabaseFailed(reason))));
+                var sweep = SweepThread.start(datapath.connections(), controller::state);
                 var doctor = Doctor.start(
                         controller::state, doctorInputs(access, peers), InstantSource.system(), BootTime::nanos);
                 var _ = new RemovalDetector(configuration, controller.watch(), peers, this::stopAsRemoved);
                 var _ = DataplaneCheck.start(configuration, bridge);
                 var _ = new PortOffloads(configuration.networkPorts(), () -> BridgeTypes.read(bridge)).start()) {
-            run(log, links, datapath, access, peers, new PacketTracer(bridge), doctor);
+            run(
+                    log,
+                    links,
+                    datapath,
+                    access,
+                    peers,
+                    new PacketTracer(bridge),
+                    doctor,
+                    () -> sweep.extend(datapath.trackedConnections()));
         } catch (RaftStartException e) {
             throw new RaftLogFailedException(e.fault(), String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
@@ -206,7 +217,8 @@ public final class Node {
             ClientAccess access,
             PeerAccess peers,
             PacketTracer tracer,
-            Doctor doctor)
+            Doctor doctor,
+            Supplier<TrackedConnections> tracked)
             throws IOException, InterruptedException {
 
         List<String> interfaces =
@@ -217,8 +229,9 @@ public final class Node {
                     ? state.cluster().nodes().members()
                     : Map.of();
         });
-        Supplier<Examination> examiner =
-                () -> MembershipFindings.extend(doctor.examine(), controller.state(), log.members(), controller.now());
+        Supplier<Examination> examiner = () -> ConnectionTableFindings.extend(
+                MembershipFindings.extend(doctor.examine(), controller.state(), log.members(), controller.now()),
+                tracked.get().fullest());
         var kernel = new KernelNetwork(interfaces, configuration.sharedLinks());
         var fenced = new FencedLog(log, controller::state);
         Controller.Endpoints endpoints =
@@ -227,10 +240,7 @@ public final class Node {
         try (var meters = controller.meters(
                         configuration.data(),
                         new Controller.AdapterCounters(
-                                datapath::rejections,
-                                datapath::errorsForwarded,
-                                datapath::trackedConnections,
-                                log::figures));
+                                datapath::rejections, datapath::errorsForwarded, tracked, log::figures));
                 var neighbours = NeighbourResolver.start(
                         interfaces,
                         updates -> controller.deliver(new NodeEvent.NeighbourUpdates(updates)),

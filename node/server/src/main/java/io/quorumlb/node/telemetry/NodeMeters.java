@@ -16,6 +16,7 @@ import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.ovs.pipeline.TrackedConnections;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,7 @@ public final class NodeMeters implements AutoCloseable {
     private final ServiceMeters serviceMeters;
     private final StatusMeters statusMeters;
     private final SharedLinkMeters sharedLinkMeters = new SharedLinkMeters(registry);
+    private final ConnectionTableMeters connectionTableMeters = new ConnectionTableMeters(registry);
     private final NodeCounters counters;
     private final Timer successfulProbes;
     private final Timer failedProbes;
@@ -124,7 +126,9 @@ public final class NodeMeters implements AutoCloseable {
         sharedLinkMeters.update(sharedLinks.get());
         Optional<TrafficView> traffic = counters.traffic().get();
         traffic.ifPresent(trafficMeters::update);
-        poolMeters.update(counters.pools().get(), counters.tracked().get());
+        TrackedConnections tracked = counters.tracked().get();
+        poolMeters.update(counters.pools().get(), tracked);
+        connectionTableMeters.update(tracked, traffic.map(TrafficView::copies));
         serviceMeters.update(counters.services().get());
         statusMeters.update(counters.poolStatuses().get(), counters.nodes().get(), traffic);
         return registry.scrape();

@@ -36,7 +36,7 @@ final class PoolMeters {
                         .of(members.pool().id(), protocol)
                         .ifPresent(count -> meters.gauge(
                                 "quorumlb.pool.tracked.connections",
-                                "Conntrack entries of the pool, at most " + TrackedConnections.MAX,
+                                "Tracked connections of the pool, including recently closed ones and copies from other nodes",
                                 pool.and("protocol", protocol.name().toLowerCase(Locale.ROOT)),
                                 count));
             }

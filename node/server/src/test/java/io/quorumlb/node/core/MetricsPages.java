@@ -13,6 +13,7 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.telemetry.NodeCounters;
 import io.quorumlb.node.telemetry.NodeEnvironment;
 import io.quorumlb.node.telemetry.NodeMeters;
+import io.quorumlb.ovs.connection.EntryCounts;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.pipeline.TrackedConnections;
 import java.io.File;
@@ -54,7 +55,9 @@ final class MetricsPages {
         NodeState state = cluster.node(id).state();
         MonotonicTime now = cluster.now();
         var tracked = new TrackedConnections(
-                new TreeMap<>(Map.of(ClusterFixture.WEB, 12L, new ConntrackZones.ByPoolId().clientSide(), 40L)));
+                        new TreeMap<>(Map.of(ClusterFixture.WEB, 12L, new ConntrackZones.ByPoolId().clientSide(), 40L)))
+                .with(new TrackedConnections.Usage(1_000, 0.25))
+                .with(new TrackedConnections.Swept(EntryCounts.NONE, 0));
         var counters = new NodeCounters(
                 TreeMap::new,
                 () -> 0,

@@ -18,6 +18,7 @@ import io.quorumlb.node.core.report.PoolMembers;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.VipHealth;
 import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.ovs.connection.EntryCounts;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.pipeline.TrackedConnections;
 import java.io.File;
@@ -83,12 +84,16 @@ final class MeteredNode implements AutoCloseable {
                             new NodeHealth(new NodeId("n1"), true, false, 0, ""),
                             new NodeHealth(new NodeId("n2"), false, false, 2, "link down")),
                     () -> new TrackedConnections(new TreeMap<>(Map.of(
-                            7,
-                            12L,
-                            new ConntrackZones.ByPoolId().udp(7),
-                            3L,
-                            new ConntrackZones.ByPoolId().clientSide(),
-                            40L))),
+                                    7,
+                                    12L,
+                                    new ConntrackZones.ByPoolId().udp(7),
+                                    3L,
+                                    new ConntrackZones.ByPoolId().clientSide(),
+                                    40L)))
+                            .with(new TrackedConnections.Usage(1_000, 0.25))
+                            .with(new TrackedConnections.Swept(
+                                    new EntryCounts(9, new TreeMap<>(Map.of(new EntryCounts.Key(7, Protocol.TCP), 5L))),
+                                    4)),
                     () -> events,
                     () -> new LogStats(10, Duration.ofMillis(250), 4, Duration.ofMillis(500), 2, 3, 9),
                     () -> 1_700_000_000_250L));

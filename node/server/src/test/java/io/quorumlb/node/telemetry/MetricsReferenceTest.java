@@ -44,6 +44,7 @@ class MetricsReferenceTest {
             Map.entry("Pools", "quorumlb_(pool|tables)_.*"),
             Map.entry("Members and probes", "quorumlb_(member|probes?|rechecks)_.*"),
             Map.entry("Switch", "quorumlb_(switch|flow|foreign|repaired|icmp)_.*|quorumlb_.*_packets_total"),
+            Map.entry("Connection table", "quorumlb_connection_.*"),
             Map.entry("Network", "quorumlb_(announced|bgp|gateway|shared_link|neighbour).*"),
             Map.entry("Raft and gossip", "quorumlb_(role|term|applied|last_commit|log|gossip|peer_age|peers).*"),
             Map.entry("Node", ".*"));

@@ -113,6 +113,7 @@ final class SampleReports {
                         new TrafficView.OfDrop(
                                 new FlowCounterKey.Dropped(DropCause.REJECTED, 12, 1, 0), "web", "", packets(9))),
                 packets(6),
-                List.of(new TrafficView.OfLeaving(be1, 2)));
+                List.of(new TrafficView.OfLeaving(be1, 2)),
+                new TrafficView.Copies(30, 2, 50));
     }
 }

@@ -184,6 +184,7 @@ final class PackageTable {
         shell("ovs.neighbour", "linux", "ovs.flow", "ovs.packet", "maglev", "net");
         shell(
                         "ovs.install",
+                        "linux",
                         "ovs.flow",
                         "ovs.hash",
                         "ovs.openflow",

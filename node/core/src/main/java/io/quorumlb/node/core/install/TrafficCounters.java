@@ -21,6 +21,7 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.pipeline.CopyEvent;
 import io.quorumlb.ovs.pipeline.FlowCounterKey;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /**
  * Accumulates the switch's flow counters. This adds no load on the switch, because the audit dumps all flows anyway.
@@ -53,7 +55,7 @@ public final class TrafficCounters {
             case FlowCounterKey.Replied(var reply) -> listener(cluster, reply).isPresent();
             case FlowCounterKey.Returned(int member, var reply) ->
                 present(model, member) && listener(cluster, reply).isPresent();
-            case FlowCounterKey.Echoed _ -> true;
+            case FlowCounterKey.Echoed _, FlowCounterKey.Copies _ -> true;
             case FlowCounterKey.Older _ -> false;
             case FlowCounterKey.Heard(int member) -> mayLeave(cluster, member);
             case FlowCounterKey.Ended(int member) -> mayLeave(cluster, member);
@@ -149,6 +151,7 @@ public final class TrafficCounters {
                 case FlowCounterKey.Received _,
                         FlowCounterKey.Forwarded _,
                         FlowCounterKey.Echoed _,
+                        FlowCounterKey.Copies _,
                         FlowCounterKey.Older _,
                         FlowCounterKey.Ended _ -> {
                     // Looked up by key below.
@@ -181,7 +184,17 @@ public final class TrafficCounters {
                 ofMembers,
                 drops,
                 counters.rated(new FlowCounterKey.Echoed()),
-                leaving);
+                leaving,
+                copies(counters));
+    }
+
+    private static TrafficView.Copies copies(CounterState counters) {
+        ToLongFunction<CopyEvent> total = event ->
+                counters.rated(new FlowCounterKey.Copies(event)).total().packets();
+        return new TrafficView.Copies(
+                total.applyAsLong(CopyEvent.MADE),
+                total.applyAsLong(CopyEvent.DROPPED),
+                total.applyAsLong(CopyEvent.RECEIVED));
     }
 
     private static Optional<Member> leaving(ClusterState cluster, int memberId) {

@@ -20,6 +20,7 @@ import java.util.TreeMap;
  * @param drops the dropped packets by cause; causes that never occurred may be absent
  * @param echoed the ICMP echo requests that the switch answered
  * @param leaving the members that keep their connections but receive no new ones
+ * @param copies the copies of connections
  */
 public record TrafficView(
         Duration age,
@@ -28,7 +29,8 @@ public record TrafficView(
         List<OfMember> members,
         List<OfDrop> drops,
         RatedCount echoed,
-        List<OfLeaving> leaving) {
+        List<OfLeaving> leaving,
+        Copies copies) {
     public TrafficView {
         vips = Collections.unmodifiableSortedMap(new TreeMap<>(vips));
         listeners = List.copyOf(listeners);
@@ -36,6 +38,15 @@ public record TrafficView(
         drops = List.copyOf(drops);
         leaving = List.copyOf(leaving);
     }
+
+    /**
+     * The copies of connections that the switch has handled.
+     *
+     * @param made the copies that packets caused, each counted once for all peers
+     * @param dropped those of them that exceeded the rate limit
+     * @param received the copies from peers, including those of their sweeps
+     */
+    public record Copies(long made, long dropped, long received) {}
 
     /**
      * The traffic of a listener.

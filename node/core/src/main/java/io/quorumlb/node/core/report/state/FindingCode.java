@@ -304,6 +304,13 @@ public enum FindingCode {
             "Run 'sysctl -w NAME=VALUE'. Otherwise connections break during a handover or on a shared"
                     + " member port. The controller sets it unless /proc/sys is read-only, as in a container; its"
                     + " log shows why it could not."),
+    CONNECTION_TABLE_FULL(
+            "connection-table-full",
+            Severity.WARNING,
+            "A shard of the connection table, or the kernel's conntrack table, is at least 90 % full. Connections that get"
+                    + " no entry can break.",
+            "On the kernel datapath, raise net.netfilter.nf_conntrack_max. Otherwise shorten the pools' idle timeouts or"
+                    + " limit the listeners' connection rates; see [capacity](../configuration/conntrack.md#capacity)."),
     SOURCE_PORTS_EXHAUSTED(
             "source-ports-exhausted",
             Severity.WARNING,

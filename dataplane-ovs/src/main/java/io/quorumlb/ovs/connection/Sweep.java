@@ -1,0 +1,201 @@
+package io.quorumlb.ovs.connection;
+
+import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.connection.SweepNotes.Note;
+import io.quorumlb.ovs.connection.SweepNotes.Phase;
+import io.quorumlb.ovs.connection.SweepRules.Relevance;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Decides which entries of one part of the connection table are repeated to the peers, and which are deleted.
+ *
+ * <p>An entry that has disappeared causes no copy. A switch restart or a flush looks the same as the end of a
+ * connection, and the peers' copies are then all that is left. If a closing copy is lost, the peer's entry ages out.
+ */
+public final class Sweep {
+    /** The longest time for which a TCP connection can be active without a peer's copy being refreshed. */
+    public static final Duration TCP_REFRESH = Duration.ofHours(1);
+
+    /** The same for a UDP flow. Conntrack must keep UDP entries this much longer than the pool's idle timeout. */
+    public static final Duration UDP_REFRESH = Duration.ofSeconds(30);
+
+    /** The longest period of the sweep that keeps the copies of UDP flows and half-closed connections alive. */
+    public static final Duration URGENT_PERIOD = UDP_REFRESH.dividedBy(2);
+
+    /**
+     * The intervals after the first, second and any later repeat of a TCP entry. The early ones outlast an outage of the
+     * link, or a closed entry with the same ports. The last leaves time for one repeat to get lost.
+     */
+    private static final List<Duration> TCP_INTERVALS =
+            List.of(Duration.ofMinutes(1), Duration.ofMinutes(5), Duration.ofMinutes(25));
+
+    /** A copy can arrive before this node applies the change that starts to track its listener. */
+    private static final Duration OBSOLETE_GRACE = Duration.ofSeconds(30);
+
+    /** An expiry time is rounded, and a listing takes time, so a smaller difference does not indicate a packet. */
+    private static final long TCP_EXPIRY_TOLERANCE_SECONDS = 5;
+
+    private static final long UDP_EXPIRY_TOLERANCE_SECONDS = 1;
+
+    /**
+     * The actions for one part.
+     *
+     * @param repeat the entries to send to the peers as {@link CopyKind#RESTORE}
+     * @param halfClosed the entries to send to the peers as {@link CopyKind#CLOSE}, which refreshes their closed copies
+     * @param expired the entries that nothing has refreshed for too long
+     * @param obsolete the entries that no flow uses
+     * @param urgent whether the part has entries whose copies expire unless the period is at most {@link #URGENT_PERIOD}
+     * @param notes the notes for the next sweep of the part, valid once the actions are done
+     */
+    public record Decision(
+            List<ConnectionEntry> repeat,
+            List<ConnectionEntry> halfClosed,
+            List<ConnectionEntry> expired,
+            List<ConnectionEntry> obsolete,
+            boolean urgent,
+            EntryCounts counts,
+            SweepNotes notes) {
+        public Decision {
+            repeat = List.copyOf(repeat);
+            halfClosed = List.copyOf(halfClosed);
+            expired = List.copyOf(expired);
+            obsolete = List.copyOf(obsolete);
+        }
+    }
+
+    private final SweepRules rules;
+    private final long now;
+    private final List<ConnectionEntry> repeat = new ArrayList<>();
+    private final List<ConnectionEntry> halfClosed = new ArrayList<>();
+    private final List<ConnectionEntry> expired = new ArrayList<>();
+    private final List<ConnectionEntry> obsolete = new ArrayList<>();
+    private final List<Note> notes = new ArrayList<>();
+    private final SortedMap<EntryCounts.Key, Long> counts = new TreeMap<>();
+    private int tcpRepeatsLeft;
+    private boolean urgent;
+
+    private Sweep(SweepRules rules, long now, int tcpRepeatsMax) {
+        this.rules = rules;
+        this.now = now;
+        this.tcpRepeatsLeft = tcpRepeatsMax;
+    }
+
+    /**
+     * Returns the actions for the entries of a part.
+     *
+     * @param notes the notes of the part's last sweep
+     * @param nowSeconds the time of the listing, on a monotonic clock
+     * @param tcpRepeatsMax further TCP entries wait for the next sweep, so that they do not delay those of UDP
+     */
+    public static Decision decide(
+            List<StoredEntry> entries, SweepNotes notes, SweepRules rules, long nowSeconds, int tcpRepeatsMax) {
+        var sweep = new Sweep(rules, nowSeconds, tcpRepeatsMax);
+        for (StoredEntry stored : entries) {
+            long key = SweepNotes.key(stored.entry());
+            sweep.visit(stored.entry(), key, nowSeconds + stored.secondsLeft(), notes.find(key))
+                    .ifPresent(sweep.notes::add);
+        }
+        return new Decision(
+                sweep.repeat,
+                sweep.halfClosed,
+                sweep.expired,
+                sweep.obsolete,
+                sweep.urgent,
+                new EntryCounts(entries.size(), sweep.counts),
+                new SweepNotes(sweep.notes));
+    }
+
+    /** Returns the entry's next note. */
+    private Optional<Note> visit(ConnectionEntry entry, long key, long expiresAt, Optional<Note> note) {
+        Relevance relevance = rules.relevance(entry);
+        if (relevance == Relevance.CURRENT) {
+            counts.merge(new EntryCounts.Key(entry.pool(), entry.protocol()), 1L, Long::sum);
+        }
+        boolean carried = relevance == Relevance.CURRENT && entry.is(ConnectionEntry.CARRIED);
+        if (entry.is(ConnectionEntry.CLOSED)) {
+            return carried
+                    ? Optional.of(refreshHalfClosed(entry, new Note(key, Phase.CLOSING, 0, now, expiresAt), note))
+                    : Optional.empty();
+        }
+        if (relevance == Relevance.OBSOLETE) {
+            return Optional.of(awaitGrace(entry, new Note(key, Phase.OBSOLETE, 0, now, expiresAt), note));
+        }
+        if (!entry.is(ConnectionEntry.ESTABLISHED)) {
+            return Optional.empty();
+        }
+        if (carried) {
+            Optional<Note> repeated = note.filter(last -> last.phase() == Phase.REPEATED);
+            int repeats = repeated.map(Note::repeats).orElse(0) + 1;
+            return repeatIfDue(entry, new Note(key, Phase.REPEATED, repeats, now, expiresAt), repeated);
+        }
+        // Conntrack expires UDP entries in time by itself.
+        return entry.protocol() == Protocol.TCP
+                ? Optional.of(age(entry, new Note(key, Phase.AGEING, 0, now, expiresAt), note))
+                : Optional.empty();
+    }
+
+    /** A connection that has really ended causes no copy, which could close a new one with the same ports. */
+    private Note refreshHalfClosed(ConnectionEntry entry, Note fresh, Optional<Note> last) {
+        Note note = last.filter(known -> known.phase() == Phase.CLOSING).orElse(fresh);
+        if (!moved(note, fresh, TCP_EXPIRY_TOLERANCE_SECONDS)) {
+            return note;
+        }
+        urgent = true;
+        halfClosed.add(entry);
+        return fresh;
+    }
+
+    private Note awaitGrace(ConnectionEntry entry, Note fresh, Optional<Note> last) {
+        Note note = last.filter(known -> known.phase() == Phase.OBSOLETE).orElse(fresh);
+        if (older(note, OBSOLETE_GRACE)) {
+            obsolete.add(entry);
+        }
+        return note;
+    }
+
+    private Optional<Note> repeatIfDue(ConnectionEntry entry, Note fresh, Optional<Note> last) {
+        if (entry.protocol() == Protocol.UDP) {
+            urgent = true;
+            // A copy that was sent after the flow's last packet already outlives the idle timeout.
+            if (last.isPresent()
+                    && !(older(last.get(), URGENT_PERIOD) && moved(last.get(), fresh, UDP_EXPIRY_TOLERANCE_SECONDS))) {
+                return last;
+            }
+        } else {
+            boolean due = last.map(note ->
+                            older(note, TCP_INTERVALS.get(Math.min(note.repeats(), TCP_INTERVALS.size()) - 1)))
+                    .orElse(true);
+            if (!due || tcpRepeatsLeft == 0) {
+                return last;
+            }
+            tcpRepeatsLeft--;
+        }
+        repeat.add(entry);
+        return Optional.of(fresh);
+    }
+
+    private Note age(ConnectionEntry entry, Note fresh, Optional<Note> last) {
+        Note note = last.filter(
+                        known -> known.phase() == Phase.AGEING && !moved(known, fresh, TCP_EXPIRY_TOLERANCE_SECONDS))
+                .orElse(fresh);
+        if (older(note, TCP_REFRESH)
+                && older(note, rules.tcpIdleTimeout(entry.pool()).plus(TCP_REFRESH))) {
+            expired.add(entry);
+        }
+        return note;
+    }
+
+    private boolean older(Note note, Duration age) {
+        return now - note.since() >= age.toSeconds();
+    }
+
+    /** Returns true if a packet or a copy has reset the entry's timeout between two notes. */
+    private static boolean moved(Note last, Note fresh, long toleranceSeconds) {
+        return Math.abs(fresh.expiresAt() - last.expiresAt()) > toleranceSeconds;
+    }
+}

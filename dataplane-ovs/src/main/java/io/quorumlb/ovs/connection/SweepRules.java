@@ -1,0 +1,28 @@
+package io.quorumlb.ovs.connection;
+
+import java.time.Duration;
+
+/** What the sweep needs to know about the cluster, at one instant. */
+public interface SweepRules {
+    /** What an entry means to the flows. */
+    enum Relevance {
+        /** The flows follow the entry. */
+        CURRENT,
+        /** The flows ignore the entry, but may replace it at any moment, or will follow it once the node catches up. */
+        IGNORED,
+        /** No flow reads or replaces the entry, because its listener's connections are no longer tracked. */
+        OBSOLETE
+    }
+
+    /** Returns the paths to the peers. */
+    Replication replication();
+
+    /** Returns true if the flows track the connections of any listener. */
+    boolean tracking();
+
+    /** Returns what the entry means to the flows. */
+    Relevance relevance(ConnectionEntry entry);
+
+    /** Returns the time for which a silent TCP connection of the pool keeps its member. */
+    Duration tcpIdleTimeout(int pool);
+}

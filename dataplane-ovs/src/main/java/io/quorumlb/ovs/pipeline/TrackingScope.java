@@ -1,0 +1,60 @@
+package io.quorumlb.ovs.pipeline;
+
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.connection.ConnectionEntry;
+import io.quorumlb.ovs.connection.PoolTracking;
+import io.quorumlb.ovs.connection.SweepRules.Relevance;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Which connections the flows of an intent keep in the connection table. */
+public final class TrackingScope {
+    private final SortedMap<Integer, ServedListener> listeners = new TreeMap<>();
+    private final SortedMap<Integer, ServedPool> pools = new TreeMap<>();
+    private final SortedSet<Integer> sharingListeners = new TreeSet<>();
+
+    /** Analyses an intent, which takes time if many listeners reach one pool. */
+    public TrackingScope(SwitchIntent intent) {
+        intent.listeners().forEach(listener -> listeners.put(listener.id(), listener));
+        intent.pools().stream().filter(pool -> pool.tracking().isPresent()).forEach(pool -> pools.put(pool.id(), pool));
+        intent.listeners().stream()
+                .filter(listener -> SharedPorts.alwaysTracked(intent, listener))
+                .forEach(listener -> sharingListeners.add(listener.id()));
+    }
+
+    /** Returns true if the flows track no connections. */
+    public boolean isEmpty() {
+        return sharingListeners.isEmpty()
+                && listeners.values().stream().noneMatch(ServedListener::remembered)
+                && pools.values().stream()
+                        .allMatch(pool -> epoch(pool) == 0 && pool.forwarding() != Forwarding.SOURCE_NAT);
+    }
+
+    /** Returns what an entry means to the flows. */
+    public Relevance relevance(ConnectionEntry entry) {
+        ServedListener listener = listeners.get(entry.listener());
+        ServedPool pool = pools.get(entry.pool());
+        if (listener == null || pool == null) {
+            return Relevance.OBSOLETE;
+        }
+        boolean udp = entry.protocol() == Protocol.UDP;
+        boolean always = pool.forwarding() == Forwarding.SOURCE_NAT
+                || sharingListeners.contains(listener.id())
+                || (udp && listener.remembered());
+        if (!always && epoch(pool) == 0) {
+            return Relevance.OBSOLETE;
+        }
+        return listener.reaches(pool.id()) && (always || udp || entry.detail() == epoch(pool))
+                ? Relevance.CURRENT
+                : Relevance.IGNORED;
+    }
+
+    private static int epoch(ServedPool pool) {
+        return pool.tracking().map(PoolTracking::epoch).orElse(0);
+    }
+}

@@ -1,0 +1,174 @@
+package io.quorumlb.ovs.connection;
+
+import static io.quorumlb.net.Protocol.TCP;
+import static io.quorumlb.net.Protocol.UDP;
+import static io.quorumlb.ovs.connection.ConnectionEntry.CARRIED;
+import static io.quorumlb.ovs.connection.ConnectionEntry.CLOSED;
+import static io.quorumlb.ovs.connection.ConnectionEntry.ESTABLISHED;
+import static io.quorumlb.ovs.connection.TestEntries.LIVE;
+import static io.quorumlb.ovs.connection.TestEntries.POOL;
+import static io.quorumlb.ovs.connection.TestEntries.entry;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.ovs.connection.Sweep.Decision;
+import io.quorumlb.ovs.connection.SweepRules.Relevance;
+import io.quorumlb.ovs.connection.TestEntries.Rules;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SweepTest {
+    private static final int DAY = 86_400;
+
+    private SweepNotes notes = SweepNotes.NONE;
+    private SweepRules rules = Rules.CURRENT;
+    private int tcpRepeatsMax = 100;
+
+    @Test
+    void onlyEstablishedEntriesThatTheSwitchCarriesAreRepeated() {
+        ConnectionEntry live = entry(TCP, 1, LIVE);
+        Decision decision = sweep(
+                0,
+                DAY,
+                live,
+                entry(TCP, 2, ESTABLISHED),
+                entry(TCP, 3, CARRIED),
+                entry(TCP, 4, LIVE | CLOSED),
+                entry(UDP, 5, ESTABLISHED));
+        assertEquals(List.of(live), decision.repeat());
+        assertEquals(5, decision.counts().total());
+        assertEquals(Optional.of(4L), decision.counts().of(POOL, TCP));
+        assertEquals(Optional.of(1L), decision.counts().of(POOL, UDP));
+    }
+
+    @Test
+    void tcpEntryIsRepeatedAtGrowingIntervalsAndNeverAges() {
+        assertEquals(
+                List.of(0, 60, 360, 1860, 3360, 4860), times(entry(TCP, 1, LIVE), 5_000, _ -> 0, Decision::repeat));
+        assertEquals(List.of(), times(entry(TCP, 1, LIVE), 20_000, _ -> 0, Decision::expired));
+    }
+
+    @Test
+    void entryIsRepeatedAtOnceWhenItsMemberChangesOrTheSwitchCarriesItAgain() {
+        ConnectionEntry live = entry(TCP, 1, LIVE);
+        ConnectionEntry moved = entry(TCP, 1, LIVE | 0x100);
+        var _ = sweep(0, DAY, live);
+        assertEquals(List.of(moved), sweep(10, DAY, moved).repeat());
+        var _ = sweep(20, DAY, entry(TCP, 1, ESTABLISHED | 0x100));
+        assertEquals(List.of(moved), sweep(30, DAY, moved).repeat());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 11, 14, 15})
+    void busyUdpFlowIsRepeatedWithinTheRefreshTime(int period) {
+        int last = 0;
+        for (int now = 0; now < 300; now += period) {
+            Decision decision = sweep(now, 90, entry(UDP, 1, LIVE));
+            assertTrue(decision.urgent());
+            assertTrue(now - last < Sweep.UDP_REFRESH.toSeconds(), "at " + now);
+            last = decision.repeat().isEmpty() ? last : now;
+        }
+    }
+
+    @Test
+    void udpFlowIsRepeatedOnceAfterItsLastPacket() {
+        assertEquals(List.of(0, 20, 40), times(entry(UDP, 1, LIVE), 200, now -> Math.min(now, 25), Decision::repeat));
+    }
+
+    @Test
+    void tcpRepeatsBeyondTheLimitWaitButUdpRepeatsDoNot() {
+        tcpRepeatsMax = 1;
+        ConnectionEntry[] entries = {entry(TCP, 1, LIVE), entry(TCP, 2, LIVE), entry(UDP, 3, LIVE)};
+        assertEquals(List.of(entries[0], entries[2]), sweep(0, 90, entries).repeat());
+        assertEquals(List.of(entries[1]), sweep(10, 80, entries).repeat());
+    }
+
+    @Test
+    void copyExpiresTheIdleTimeoutPlusAnHourAfterItsLastRefresh() {
+        ConnectionEntry copy = entry(TCP, 1, ESTABLISHED);
+        assertEquals(List.of(1_500 + 4_200), times(copy, 5_700, now -> now < 1_500 ? 0 : 1_500, Decision::expired));
+        assertEquals(List.of(), times(entry(UDP, 1, ESTABLISHED), 20_000, _ -> 0, Decision::expired));
+    }
+
+    @Test
+    void formerCarrierKeepsItsEntryAsLongAsAFreshCopy() {
+        var _ = times(entry(TCP, 1, LIVE), 10_000, _ -> 0, Decision::repeat);
+        assertEquals(
+                List.of(),
+                sweep(10_010, DAY - 10_010, entry(TCP, 1, ESTABLISHED)).expired());
+    }
+
+    @Test
+    void ignoredEntryIsNeitherRepeatedNorCountedAndAgesLikeACopy() {
+        rules = new Rules(true, Relevance.IGNORED);
+        Decision first = sweep(0, DAY, entry(TCP, 1, LIVE));
+        assertEquals(List.of(), first.repeat());
+        assertEquals(Optional.empty(), first.counts().of(POOL, TCP));
+        assertEquals(List.of(4_200), times(entry(TCP, 1, LIVE), 4_200, _ -> 0, Decision::expired));
+    }
+
+    @Test
+    void entryIsDeletedAfterBeingObsoleteFor30SecondsInARow() {
+        ConnectionEntry copy = entry(TCP, 1, ESTABLISHED);
+        rules = new Rules(false, Relevance.OBSOLETE);
+        assertEquals(List.of(30), times(copy, 30, now -> now, Decision::obsolete));
+        rules = Rules.CURRENT;
+        assertEquals(List.of(), sweep(40, DAY, copy).obsolete());
+        rules = new Rules(false, Relevance.OBSOLETE);
+        assertEquals(List.of(), sweep(50, DAY, copy).obsolete());
+    }
+
+    @Test
+    void closedCopiesAreRefreshedOnlyWhileTheClientStillSends() {
+        assertEquals(
+                List.of(10, 20),
+                times(entry(TCP, 1, LIVE | CLOSED), 50, now -> Math.min(now, 20), Decision::halfClosed));
+        assertEquals(List.of(), times(entry(TCP, 2, ESTABLISHED | CLOSED), 50, now -> now, Decision::halfClosed));
+    }
+
+    @Test
+    void emptiedTableLeavesThePeersCopiesAlone() {
+        var _ = sweep(0, DAY, entry(TCP, 1, LIVE), entry(UDP, 2, LIVE));
+        Decision decision = sweep(10, DAY);
+        assertEquals(List.of(), decision.halfClosed());
+        assertFalse(decision.urgent());
+    }
+
+    /** Sweeps every ten seconds from the start, and returns the times at which an action includes the entry. */
+    private List<Integer> times(
+            ConnectionEntry entry,
+            int end,
+            IntUnaryOperator lastRefresh,
+            Function<Decision, List<ConnectionEntry>> action) {
+        notes = SweepNotes.NONE;
+        List<Integer> times = new ArrayList<>();
+        for (int now = 0; now <= end; now += 10) {
+            if (action.apply(sweep(now, lastRefresh.applyAsInt(now) + DAY - now, entry))
+                    .contains(entry)) {
+                times.add(now);
+            }
+        }
+        return times;
+    }
+
+    private Decision sweep(int now, int secondsLeft, ConnectionEntry... entries) {
+        Decision decision = Sweep.decide(
+                Stream.of(entries)
+                        .map(entry -> new StoredEntry(entry, secondsLeft))
+                        .toList(),
+                notes,
+                rules,
+                now,
+                tcpRepeatsMax);
+        notes = decision.notes();
+        return decision;
+    }
+}
