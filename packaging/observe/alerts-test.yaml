@@ -172,3 +172,25 @@ tests:
             exp_annotations:
               summary: "The ownership of VIP 192.0.2.51 changed 6 times in 15 minutes."
               runbook_url: https://wiki.example.com/lb/runbook#quorumlbvipflapping
+
+  - name: only a node that forwards with an incomplete connection table raises its alert
+    external_labels: {quorumlb_runbook: "https://wiki.example.com/lb/runbook"}
+    interval: 15s
+    input_series:
+      - {series: 'quorumlb_role{job="quorumlb",instance="a",role="searching"}', values: "0+0x40"}
+      - {series: 'quorumlb_role{job="quorumlb",instance="b",role="searching"}', values: "0+0x40"}
+      - {series: 'quorumlb_node_identity{job="quorumlb",instance="a",node="n1"}', values: "1+0x40"}
+      - {series: 'quorumlb_node_identity{job="quorumlb",instance="b",node="n2"}', values: "1+0x40"}
+      - {series: 'quorumlb_node_serving{job="quorumlb",instance="a",node="n1"}', values: "1+0x40"}
+      - {series: 'quorumlb_node_serving{job="quorumlb",instance="a",node="n2"}', values: "0+0x40"}
+      - {series: 'quorumlb_connection_table_incomplete{job="quorumlb",instance="a"}', values: "1+0x40"}
+      - {series: 'quorumlb_connection_table_incomplete{job="quorumlb",instance="b"}', values: "1+0x40"}
+    alert_rule_test:
+      - {eval_time: 4m30s, alertname: QuorumlbConnectionTableIncomplete}
+      - eval_time: 5m30s
+        alertname: QuorumlbConnectionTableIncomplete
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlb, instance: a, node: n1}
+            exp_annotations:
+              summary: "Node n1 forwards with an incomplete connection table: connections that move to it can break."
+              runbook_url: https://wiki.example.com/lb/runbook#quorumlbconnectiontableincomplete

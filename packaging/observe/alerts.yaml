@@ -118,6 +118,19 @@ groups:
             Its traffic goes to the remaining nodes.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbnodeoutofservice'
 
+      # A node that stays out of traffic for it, or has no leader, raises another alert.
+      - alert: QuorumlbConnectionTableIncomplete
+        expr: |
+          (quorumlb_connection_table_incomplete == 1 and on (job, instance) quorumlb_role{role="searching"} == 0)
+          * on (job, instance) group_left (node) quorumlb_node_identity
+          and on (job, node) quorumlb:node_serving == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Node {{ $labels.node }} forwards with an incomplete connection table: connections that move to it can break.
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbconnectiontableincomplete'
+
       # Also fires while another session still exports the VIPs, a case that no other alert covers.
       - alert: QuorumlbBgpSessionDown
         expr: |

@@ -56,6 +56,14 @@ declare namespace Api {
     notAnnouncedReason: string;
     problems: string[];
     pools: PoolReport[];
+    datapath?: SwitchReport;
+  }
+  interface SwitchReport {
+    connectionTable?: ConnectionTableReport;
+  }
+  interface ConnectionTableReport {
+    state: string;
+    reason: string;
   }
   /** The report is present once the node has sent a heartbeat. */
   /** Set while an operator keeps the node in maintenance. */

@@ -106,6 +106,14 @@ class NodeMaintenanceTest {
     }
 
     @Test
+    void nodeMustNotRestartWhileAnotherConnectionTableIsIncomplete() throws TextFormat.ParseException {
+        String gap = GIVEN_AWAY + "incomplete_tables: 'n3 is filling its connection table' packets: 7";
+        progress(gap + " packets_age_millis: 9000", gap);
+        CommandResult ran = run("node maintenance on n2 --timeout 3s").endsWith(ExitCode.FAILURE);
+        assertTrue(ran.out().startsWith("do not restart n2 yet: n3 is filling its connection table."), ran.out());
+    }
+
+    @Test
     void missingCountersAreNotReportedAsTraffic() throws TextFormat.ParseException {
         progress(GIVEN_AWAY);
         CommandResult ran = run("node maintenance on n2 --timeout 3s").endsWith(ExitCode.FAILURE);

@@ -26,6 +26,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Derives forwarding state from a switch's flows, whichever process installed them. */
 public final class ReadBack {
@@ -131,6 +133,43 @@ public final class ReadBack {
         BitSet selected = new BitSet();
         pools.forEach(selected::set);
         return installed -> selected.get(Cookie.pool(installed.flow().cookie()));
+    }
+
+    /** Returns true if the switch has been programmed to forward for some pool. */
+    public static boolean hasPools(SwitchSnapshot snapshot) {
+        return hasKind(snapshot.own().values(), Cookie.Kind.MARKER);
+    }
+
+    /** Returns true if the switch drops the packets of unknown connections, because its table was being filled. */
+    public static boolean isFilling(SwitchSnapshot snapshot) {
+        return hasKind(snapshot.own().values(), Cookie.Kind.FILLING);
+    }
+
+    /** Returns true if the switch has the flows that write copies of connections into its table. */
+    public static boolean receivesCopies(SwitchSnapshot snapshot) {
+        return snapshot.own().keySet().stream().anyMatch(key -> key.table() == PipelineTable.APPLY_COPY.id());
+    }
+
+    /** Returns the MAC addresses to which the switch sends copies of connections. */
+    public static SortedSet<MacAddress> copyReceivers(SwitchSnapshot snapshot) {
+        return snapshot.own().values().stream()
+                .map(InstalledFlow::flow)
+                .filter(flow -> flow.key().table() == PipelineTable.SEND_COPY.id())
+                .flatMap(flow -> flow.instructions().stream())
+                .flatMap(instruction -> instruction instanceof Instruction.ApplyActions(List<Action> actions)
+                        ? actions.stream()
+                        : Stream.empty())
+                .flatMap(action ->
+                        action instanceof Action.Clone(List<Action> actions) ? actions.stream() : Stream.of(action))
+                .flatMap(action -> action instanceof Action.SetField set && set.field() == Field.ETH_DST
+                        ? Stream.of(new MacAddress(set.value()))
+                        : Stream.empty())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static boolean hasKind(Collection<InstalledFlow> flows, Cookie.Kind kind) {
+        return flows.stream()
+                .anyMatch(installed -> Cookie.isKind(installed.flow().cookie(), kind));
     }
 
     /** Returns the installed MAC address of each member, by member ID. */

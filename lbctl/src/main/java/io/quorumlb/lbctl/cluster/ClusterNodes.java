@@ -10,6 +10,7 @@ import io.quorumlb.proto.v1.GetClusterStatusRequest;
 import io.quorumlb.proto.v1.GetNodeStatusRequest;
 import io.quorumlb.proto.v1.GetNodeStatusResponse;
 import io.quorumlb.proto.v1.NodeStatus;
+import io.quorumlb.proto.v1.SwitchReport;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -53,6 +54,10 @@ public final class ClusterNodes implements SessionCommand {
 
     private static void view(GetNodeStatusResponse response, Page page) {
         page.table(NodeTable.withCertificates(List.of(response.getStatus()), page.width()));
+        SwitchReport datapath = response.getStatus().getReport().getDatapath();
+        if (datapath.hasConnectionTable()) {
+            page.line("connection table: " + NodeTable.connectionTable(datapath.getConnectionTable()));
+        }
         response.getStatus()
                 .getReport()
                 .getProblemsList()

@@ -98,6 +98,7 @@ final class MaintenanceEntry extends MaintenanceProgress {
         } else if (response.getLeader().equals(response.getNode())) {
             pending.add("it is still the leader");
         }
+        pending.addAll(response.getIncompleteTablesList());
         return pending;
     }
 

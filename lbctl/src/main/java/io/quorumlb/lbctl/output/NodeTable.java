@@ -1,5 +1,7 @@
 package io.quorumlb.lbctl.output;
 
+import io.quorumlb.proto.v1.ConnectionTableReport;
+import io.quorumlb.proto.v1.ConnectionTableState;
 import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.PeerTls;
@@ -146,6 +148,11 @@ public final class NodeTable {
         if (datapath.getContested()) {
             notes.add("contested");
         }
+        ConnectionTableState connections = datapath.getConnectionTable().getState();
+        if (connections != ConnectionTableState.CONNECTION_TABLE_STATE_UNSPECIFIED
+                && connections != ConnectionTableState.CONNECTION_TABLE_STATE_COMPLETE) {
+            notes.add("connection table " + connectionTable(datapath.getConnectionTable()));
+        }
         if (datapath.getRestarts() != 0) {
             notes.add("restarts %d, last down %s"
                     .formatted(datapath.getRestarts(), DurationText.exact(datapath.getLastOutageMillis())));
@@ -159,6 +166,12 @@ public final class NodeTable {
         return notes.isEmpty()
                 ? Cell.of(version)
                 : new Cell("%s (%s)".formatted(version, String.join(", ", notes)), Cell.Tone.WARNING);
+    }
+
+    /** Returns the state of a connection table, with the reason if it is not complete. */
+    public static String connectionTable(ConnectionTableReport report) {
+        String state = EnumNames.lower(ConnectionTableState.class, report.getStateValue());
+        return report.getReason().isEmpty() ? state : "%s because %s".formatted(state, report.getReason());
     }
 
     /**

@@ -101,6 +101,7 @@ final class SimEffectPerformer {
                         dice.millis(1, 50),
                         new NodeEvent.StateDigestComputed(new CommittedDigest(index, StateDigest.of(committed))));
             case NodeEffect.TakeFingerprint take -> node.ovs.fingerprint(take, answer());
+            case NodeEffect.PullTable pull -> new SimTableTransfer(world, node, dice, pull).start();
             case NodeEffect.SendFrames send -> node.ovs.send(send);
             case NodeEffect.ResendVipMarks _, NodeEffect.ConnectNodes _ -> {
                 // The model's switches forget nothing.

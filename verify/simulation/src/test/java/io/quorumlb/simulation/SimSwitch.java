@@ -16,6 +16,7 @@ import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
+import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.packet.AddressFrame;
@@ -147,6 +148,11 @@ final class SimSwitch {
                 return () -> new NodeEvent.ChangeUnconfirmed(e.getMessage());
             }
         });
+    }
+
+    /** Returns the connection table, whose calls take no time. */
+    ConnectionTable connections() {
+        return model.connections();
     }
 
     /** Asks for the fingerprint after a while; the answer comes after another. */

@@ -12,6 +12,7 @@ import io.quorumlb.node.core.install.FlowReconciler;
 import io.quorumlb.node.core.install.FlowRepair;
 import io.quorumlb.node.core.install.HashFingerprint;
 import io.quorumlb.node.core.install.SwitchConfigCheck;
+import io.quorumlb.node.core.install.TableTransfers;
 import io.quorumlb.node.core.install.TrafficCounters;
 import io.quorumlb.node.core.leader.GenerationProposer;
 import io.quorumlb.node.core.leader.ServiceGrants;
@@ -121,6 +122,9 @@ public final class NodeCore {
                 HashFingerprint.onTaken(step, number, fingerprint);
             case NodeEvent.FingerprintFailed(long number, String reason) ->
                 HashFingerprint.onFailed(step, number, reason);
+            case NodeEvent.TableTransferred result -> TableTransfers.onTransferred(step, result);
+            case NodeEvent.TableTransferFailed(long number, String reason) ->
+                TableTransfers.onFailed(step, number, reason);
             case NodeEvent.StateDigestComputed(var digest) -> CommittedStateCheck.onDigestComputed(step, digest);
             case NodeEvent.PeerPathProbed(var node, boolean responded) ->
                 PeerPathProbe.onProbeResult(step, node, responded);

@@ -12,6 +12,7 @@ import io.quorumlb.node.core.health.ServiceReadiness;
 import io.quorumlb.node.core.install.FlowReconciler;
 import io.quorumlb.node.core.install.HandoverWatch;
 import io.quorumlb.node.core.install.HashFingerprint;
+import io.quorumlb.node.core.install.TableCompleteness;
 import io.quorumlb.node.core.leader.ConnectionTagChoice;
 import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
 import io.quorumlb.node.core.leader.GenerationProposer;
@@ -83,10 +84,11 @@ enum StepPhase {
 
     /**
      * Brings the switch to the committed state. The fingerprint comes first, because no flow is installed until it is
-     * accepted.
+     * accepted. The check of the connection table decides whether the first flows of an empty switch may guess.
      */
     PROGRAM(
             new Task("hash fingerprint", HashFingerprint::tick),
+            new Task("connection table", TableCompleteness::tick),
             new Task("flow installation", FlowReconciler::tick),
             new Task("handover watch", HandoverWatch::tick)),
 

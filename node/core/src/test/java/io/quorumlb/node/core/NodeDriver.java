@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -72,6 +73,10 @@ public final class NodeDriver {
 
     /** What keeps this node from asking anybody; empty if nothing does. */
     Optional<String> trouble = Optional.empty();
+
+    /** Returns the result of a transfer of a peer's connection table. */
+    Function<NodeEffect.PullTable, NodeEvent> transfers =
+            pull -> new NodeEvent.TableTransferred(pull.number(), 0, pull.peerComplete());
 
     /** True while the process stands still. */
     boolean frozen;
@@ -188,6 +193,7 @@ public final class NodeDriver {
             }
             case NodeEffect.ComputeStateDigest(long index, var committed) ->
                 deliver(new NodeEvent.StateDigestComputed(new CommittedDigest(index, StateDigest.of(committed))));
+            case NodeEffect.PullTable pull -> deliver(transfers.apply(pull));
             case NodeEffect.TakeFingerprint(long number, var _, var _) ->
                 deliver(new NodeEvent.FingerprintTaken(number, ovs.fingerprint));
             case NodeEffect.SendFrames _, NodeEffect.ResendVipMarks _, NodeEffect.ConnectNodes _ -> {

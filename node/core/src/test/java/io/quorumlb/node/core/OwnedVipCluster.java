@@ -40,7 +40,7 @@ final class OwnedVipCluster {
         this(SETTLED.copy());
     }
 
-    private OwnedVipCluster(SimCluster sim) {
+    OwnedVipCluster(SimCluster sim) {
         this.sim = sim;
     }
 

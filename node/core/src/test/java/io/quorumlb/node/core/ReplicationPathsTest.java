@@ -23,10 +23,8 @@ class ReplicationPathsTest {
 
     @BeforeEach
     void replicate() {
-        if (sim.log.state().connectionTag().isEmpty()) {
-            sim.log.operator(new Command.SetConnectionTag(7));
-            sim.run(SECOND);
-        }
+        sim.log.operator(new Command.SetConnectionTag(7));
+        sim.run(SECOND);
     }
 
     @Test

@@ -25,6 +25,7 @@ import io.quorumlb.node.http.Response;
 import io.quorumlb.node.json.HostNames;
 import io.quorumlb.node.json.JsonGateway;
 import io.quorumlb.node.peer.PeerLinks;
+import io.quorumlb.node.peer.TableReceiver;
 import io.quorumlb.node.runtime.Controller;
 import io.quorumlb.node.shell.EffectPerformer;
 import io.quorumlb.node.state.StateWatch;
@@ -111,6 +112,7 @@ final class DevController implements AutoCloseable {
                 log,
                 links,
                 access,
+                node.devSwitch().connections(),
                 (intent, tuple) -> DevTrace.of(node.devSwitch(), intent, tuple),
                 () -> Doctor.examineStateOnly(controller.state(), controller.now()),
                 from -> !node.faults().partitioned(from, settings.self()));
@@ -216,8 +218,10 @@ final class DevController implements AutoCloseable {
                 },
                 _ -> {},
                 _ -> {},
+                _ -> {},
                 new DevAnnouncer(),
-                _ -> {});
+                _ -> {},
+                new TableReceiver(links, node.devSwitch().connections())::pull);
     }
 
     /** Delivers an event to the node's loop. */

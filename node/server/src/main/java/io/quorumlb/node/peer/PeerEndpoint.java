@@ -31,6 +31,8 @@ import io.quorumlb.proto.v1.GossipRequest;
 import io.quorumlb.proto.v1.GossipResponse;
 import io.quorumlb.proto.v1.HandOverRequest;
 import io.quorumlb.proto.v1.HandOverResponse;
+import io.quorumlb.proto.v1.ListConnectionsRequest;
+import io.quorumlb.proto.v1.ListConnectionsResponse;
 import io.quorumlb.proto.v1.ListRefusalsRequest;
 import io.quorumlb.proto.v1.ListRefusalsResponse;
 import io.quorumlb.proto.v1.NodeCounters;
@@ -46,6 +48,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -72,6 +75,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
     private final Supplier<List<AuditRecord>> rejectedCalls;
     private final Supplier<Examination> examiner;
     private final Supplier<GetMembershipResponse> membership;
+    private final Consumer<ServerCallStreamObserver<ListConnectionsResponse>> connections;
 
     /**
      * Creates the service.
@@ -87,6 +91,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
      * @param examiner runs this node's doctor checks; may take a second
      * @param membership returns the committed membership
      * @param statistics counts inbound traffic
+     * @param connections streams this node's connection table; blocks
      */
     public PeerEndpoint(
             Supplier<NodeSettings> settings,
@@ -99,7 +104,8 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
             Supplier<List<AuditRecord>> rejectedCalls,
             Supplier<Examination> examiner,
             Supplier<GetMembershipResponse> membership,
-            PeerStatistics statistics) {
+            PeerStatistics statistics,
+            Consumer<ServerCallStreamObserver<ListConnectionsResponse>> connections) {
         this.authenticator = new PeerAuthenticator(settings, statistics);
         this.messages = messages;
         this.log = log;
@@ -111,6 +117,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
         this.rejectedCalls = rejectedCalls;
         this.examiner = examiner;
         this.membership = membership;
+        this.connections = connections;
     }
 
     @Override
@@ -274,6 +281,14 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
             response.onNext(membership.get());
             response.onCompleted();
         });
+    }
+
+    @Override
+    public void listConnections(ListConnectionsRequest request, StreamObserver<ListConnectionsResponse> response) {
+        runAuthenticated(
+                response,
+                () -> authenticate(request.getCaller()),
+                () -> connections.accept((ServerCallStreamObserver<ListConnectionsResponse>) response));
     }
 
     private GossipMessage read(GossipRequest message) {

@@ -141,9 +141,9 @@ final class PeerLink implements Runnable {
         }
     }
 
-    /** Connects and runs until the link fails. Returns the resulting state. */
-    private LinkState runSession() throws InterruptedException {
-        ManagedChannel channel = NettyChannelBuilder.forAddress(address, credentials)
+    /** Returns another channel to the peer. The caller shuts it down. */
+    ManagedChannel newChannel() {
+        return NettyChannelBuilder.forAddress(address, credentials)
                 .executor(executor)
                 .withOption(
                         ChannelOption.CONNECT_TIMEOUT_MILLIS,
@@ -151,6 +151,15 @@ final class PeerLink implements Runnable {
                 .disableRetry()
                 .maxInboundMessageSize(PeerEndpoint.MESSAGE_BYTES_MAX)
                 .build();
+    }
+
+    Caller caller() {
+        return caller;
+    }
+
+    /** Connects and runs until the link fails. Returns the resulting state. */
+    private LinkState runSession() throws InterruptedException {
+        ManagedChannel channel = newChannel();
         try {
             Optional<LinkState> failure =
                     ask(channel, state instanceof LinkState.Lost ? timeouts.handshake() : timeouts.connect());
@@ -218,7 +227,7 @@ final class PeerLink implements Runnable {
     /**
      * Returns the message of the root cause: gRPC reports "io exception" where the kernel reports "Connection refused".
      */
-    private static Optional<String> rootCauseMessage(Status status) {
+    static Optional<String> rootCauseMessage(Status status) {
         Optional<String> message = Optional.empty();
         for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
             message = Optional.ofNullable(cause.getMessage()).or(() -> Optional.of("connection failed"));

@@ -105,7 +105,8 @@ public final class PeerLinks implements AutoCloseable {
                 address, link, Thread.ofVirtual().name("peer-link-" + peer).start(link));
     }
 
-    private @Nullable PeerLink link(NodeId peer) {
+    @Nullable
+    PeerLink link(NodeId peer) {
         OpenLink open = links.get(peer);
         return open == null ? null : open.link();
     }

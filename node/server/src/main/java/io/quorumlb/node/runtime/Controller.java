@@ -23,6 +23,7 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.peer.PeerEndpoint;
 import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.PeerStatistics;
+import io.quorumlb.node.peer.TableSender;
 import io.quorumlb.node.shell.EffectPerformer;
 import io.quorumlb.node.shell.Inbox;
 import io.quorumlb.node.shell.NodeLoop;
@@ -36,6 +37,7 @@ import io.quorumlb.node.wire.CountersCodec;
 import io.quorumlb.node.wire.MembershipCodec;
 import io.quorumlb.node.wire.ProbesCodec;
 import io.quorumlb.node.wire.TraceCodec;
+import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.pipeline.TrackedConnections;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.NodeTrace;
@@ -136,6 +138,7 @@ public final class Controller {
             ReplicatedLog log,
             PeerLinks links,
             ClientAccess access,
+            ConnectionTable connections,
             PacketTracing.Tracer tracer,
             Supplier<Examination> examiner,
             Predicate<NodeId> acceptsGossip) {
@@ -161,7 +164,8 @@ public final class Controller {
                         access::rejectedCalls,
                         examiner,
                         () -> MembershipCodec.toWire(state()),
-                        peerStatistics));
+                        peerStatistics,
+                        new TableSender(connections, () -> state().datapath().table())));
     }
 
     /** Creates the metrics. The caller closes them. */

@@ -36,6 +36,7 @@ import io.quorumlb.node.doctor.MembershipFindings;
 import io.quorumlb.node.peer.FormerNodes;
 import io.quorumlb.node.peer.PeerAccess;
 import io.quorumlb.node.peer.PeerLinks;
+import io.quorumlb.node.peer.TableReceiver;
 import io.quorumlb.node.probe.DatapathProbe;
 import io.quorumlb.node.probe.Prober;
 import io.quorumlb.node.setup.NetworkReconciler;
@@ -235,7 +236,7 @@ public final class Node {
         var kernel = new KernelNetwork(interfaces, configuration.sharedLinks());
         var fenced = new FencedLog(log, controller::state);
         Controller.Endpoints endpoints =
-                controller.endpoints(fenced, links, access, tracer::trace, examiner, _ -> true);
+                controller.endpoints(fenced, links, access, datapath.connections(), tracer::trace, examiner, _ -> true);
         ServerServiceDefinition control = access.guarded(endpoints.control());
         try (var meters = controller.meters(
                         configuration.data(),
@@ -372,7 +373,8 @@ public final class Node {
                         .<Announcer>map(bird ->
                                 new BirdAnnouncer(bird.birdSocket(), bird.vips(), bird.lease(), switchPidFile()))
                         .orElseGet(NoAnnouncer::new),
-                _ -> connect(links, peers));
+                _ -> connect(links, peers),
+                new TableReceiver(links, datapath.connections())::pull);
     }
 
     /** On a shared uplink BGP and BFD do not notice the end of the switch, so the watchdog needs its process ID. */

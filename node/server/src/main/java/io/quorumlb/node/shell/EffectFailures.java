@@ -74,6 +74,8 @@ final class EffectFailures {
                     case NodeEffect.ReadSwitch _, NodeEffect.ReadPools _ -> new NodeEvent.SwitchFailed(switchError);
                     case NodeEffect.ChangeSwitch _ -> new NodeEvent.ChangeUnconfirmed(switchError);
                     case NodeEffect.TakeFingerprint take -> new NodeEvent.FingerprintFailed(take.number(), switchError);
+                    case NodeEffect.PullTable pull ->
+                        new NodeEvent.TableTransferFailed(pull.number(), "internal error: " + error);
                     case NodeEffect.ResolveNeighbours(var questions) ->
                         new NodeEvent.NeighbourRequestsNotSent(questions);
                     // The core does not wait for the others, and the announcer's queue delivers its own results.

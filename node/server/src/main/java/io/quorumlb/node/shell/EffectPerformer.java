@@ -69,6 +69,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
     private final AtomicLong framesFailed = new AtomicLong();
     private final ConcurrentMap<String, Long> events = new ConcurrentHashMap<>();
     private final AtomicBoolean readingNetwork = new AtomicBoolean();
+    private final AtomicReference<@Nullable Future<?>> transfer = new AtomicReference<>();
     private final Ports ports;
     private final Consumer<NodeEvent> results;
     private final EffectFailures failures;
@@ -94,6 +95,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
      * @param redirects sets the tc filters of a shared link; blocks
      * @param announcer announces and withdraws routes; blocks
      * @param nodes connects to the nodes at these addresses and disconnects from others; must not block
+     * @param transfers writes a peer's connection table into the switch; blocks until it is done or interrupted
      */
     public record Ports(
             Function<ProbeTarget, ProbeAttempt<ProbeResult>> prober,
@@ -107,8 +109,9 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
             Consumer<NodeEffect.JoinGroups> groups,
             Consumer<NodeEffect.RedirectAddresses> redirects,
             Announcer announcer,
-            Consumer<SortedMap<NodeId, IpAddress>> nodes) {
-        /** Creates the adapters of a node without tc filters. */
+            Consumer<SortedMap<NodeId, IpAddress>> nodes,
+            Function<NodeEffect.PullTable, NodeEvent> transfers) {
+        /** Creates the adapters of a node without tc filters and without peers. */
         public Ports(
                 Function<ProbeTarget, ProbeAttempt<ProbeResult>> prober,
                 Function<NodeEffect.ProbePeerPath, ProbeAttempt<Boolean>> pathProber,
@@ -133,7 +136,8 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
                     groups,
                     _ -> {},
                     announcer,
-                    nodes);
+                    nodes,
+                    pull -> new NodeEvent.TableTransferFailed(pull.number(), "no link to the node"));
         }
     }
 
@@ -221,6 +225,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
                         () -> results.accept(
                                 new NodeEvent.StateDigestComputed(new CommittedDigest(index, StateDigest.of(state)))));
             case NodeEffect.TakeFingerprint take -> spawn(effect, () -> takeFingerprint(take));
+            case NodeEffect.PullTable pull -> pullTable(pull);
             case NodeEffect.SendFrames send -> spawn(effect, () -> sendFrames(send));
             case NodeEffect.ConnectNodes connect -> connect(connect);
             case NodeEffect.ResendVipMarks _ -> spawn(effect, this::resendHandoverState);
@@ -335,6 +340,14 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
             results.accept(new NodeEvent.FingerprintTaken(take.number(), fingerprint));
         } catch (DatapathException e) {
             results.accept(new NodeEvent.FingerprintFailed(take.number(), e.getMessage()));
+        }
+    }
+
+    private void pullTable(NodeEffect.PullTable pull) {
+        Future<?> earlier = transfer.getAndSet(threads.submit(
+                () -> guarded(pull, () -> results.accept(ports.transfers().apply(pull)))));
+        if (earlier != null) {
+            earlier.cancel(true);
         }
     }
 

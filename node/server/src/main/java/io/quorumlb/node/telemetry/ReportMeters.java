@@ -72,6 +72,10 @@ final class ReportMeters {
                 "quorumlb.gateways",
                 "Gateway addresses verified as installed in the switch, including those taken over from other nodes",
                 report -> report.gateways().servedGateways().size());
+        gauge(
+                "quorumlb.connection.table.incomplete",
+                "1 while the connection table lacks entries that other nodes have, or may lack some",
+                report -> flag(report.datapath().table().status().hasGap()));
         counter(
                 "quorumlb.switch.restarts",
                 "Times that the switch was found empty after a restart",

@@ -17,6 +17,7 @@ import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.report.state.RepairCounts;
 import io.quorumlb.node.core.report.state.SwitchReport;
+import io.quorumlb.node.core.report.state.TableReport;
 import io.quorumlb.node.core.report.state.VipReport;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.proto.v1.PeerAge;
@@ -213,6 +214,9 @@ public final class ReportCodec {
                 .setFailClosedPackets(report.failClosedPackets())
                 .setReadBackAgeMillis(WireField.millis(report.readBackAge()));
         report.fingerprint().ifPresent(known -> message.setFingerprint(toWire(known)));
+        if (!report.table().equals(TableReport.NONE)) {
+            message.setConnectionTable(ConnectionCodec.toWire(report.table()));
+        }
         return message.build();
     }
 
@@ -251,7 +255,8 @@ public final class ReportCodec {
                 Duration.ofMillis(
                         WireField.number("report.datapath.last_outage_millis", message.getLastOutageMillis())),
                 WireField.duration(message.getReadBackAgeMillis()),
-                message.hasFingerprint() ? Optional.of(fromWire(message.getFingerprint())) : Optional.empty());
+                message.hasFingerprint() ? Optional.of(fromWire(message.getFingerprint())) : Optional.empty(),
+                ConnectionCodec.fromWire(message.getConnectionTable()));
     }
 
     static io.quorumlb.proto.v1.PoolReport toWire(PoolReport report) {

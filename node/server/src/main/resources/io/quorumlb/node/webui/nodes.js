@@ -21,17 +21,20 @@ function row({ node, reachable, heard, ageMillis, report, maintenance }, pools) 
     return { name: node, role: '', reachable: lastSeen, announced: 'unknown', verified: 'unknown', healthy: Boolean(maintenance), reasons: notes };
   }
   const unverified = pools.filter((pool) => !report.pools.some((of) => of.poolId === pool.id && isVerified(of, pool)));
+  const table = report.datapath?.connectionTable;
+  const gaps = table?.reason ? [`connection table ${enumLabel(table.state, 'CONNECTION_TABLE_STATE_')} because ${table.reason}`] : [];
   return {
     name: node,
     role: enumLabel(report.role, 'RAFT_ROLE_'),
     reachable: 'yes',
     announced: report.announced ? 'yes' : 'no',
     verified: `${pools.length - unverified.length}/${pools.length}`,
-    healthy: (report.announced || Boolean(maintenance)) && unverified.length === 0 && report.problems.length === 0,
+    healthy: (report.announced || Boolean(maintenance)) && unverified.length === 0 && gaps.length === 0 && report.problems.length === 0,
     reasons: [
       ...notes,
       ...(report.announced || maintenance ? [] : [report.notAnnouncedReason || 'its routes are withdrawn']),
       ...unverified.map((pool) => unverifiedReason(report.pools.find((of) => of.poolId === pool.id), pool)),
+      ...gaps,
       ...report.problems,
     ],
   };

@@ -5,6 +5,7 @@ import static io.quorumlb.node.api.StandaloneNode.N2;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.stub.StreamObserver;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
@@ -87,7 +88,8 @@ final class ScriptedPeer implements AutoCloseable {
                 () -> List.of(REFUSED),
                 ScriptedPeer::examination,
                 GetMembershipResponse::getDefaultInstance,
-                new PeerStatistics(_ -> {}));
+                new PeerStatistics(_ -> {}),
+                StreamObserver::onCompleted);
     }
 
     /** n2's clock is a minute ahead. */

@@ -9,6 +9,7 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
@@ -93,7 +94,8 @@ public final class SecuredNode implements AutoCloseable {
                                 access::rejectedCalls,
                                 Examination::getDefaultInstance,
                                 GetMembershipResponse::getDefaultInstance,
-                                new PeerStatistics(_ -> {})),
+                                new PeerStatistics(_ -> {}),
+                                StreamObserver::onCompleted),
                         InsecureServerCredentials.create()),
                 inner.watch,
                 NodeState::ready);

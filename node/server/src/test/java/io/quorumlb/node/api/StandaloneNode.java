@@ -7,6 +7,7 @@ import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.grpc.stub.StreamObserver;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.ApplyResult;
@@ -134,7 +135,8 @@ final class StandaloneNode implements AutoCloseable {
                                 List::of,
                                 () -> examination,
                                 GetMembershipResponse::getDefaultInstance,
-                                tally),
+                                tally,
+                                StreamObserver::onCompleted),
                         InsecureServerCredentials.create()),
                 watch,
                 NodeState::ready);
@@ -228,7 +230,7 @@ final class StandaloneNode implements AutoCloseable {
                 ProposeOutcome outcome = commit(command);
                 inbox.deliver(new NodeEvent.ProposalFinished(command, outcome));
             }
-            case NodeEffect.TransferLeadership _ -> {
+            case NodeEffect.TransferLeadership _, NodeEffect.PullTable _ -> {
                 // There is nobody else.
             }
             case NodeEffect.ReadBarrier _ -> inbox.deliver(new NodeEvent.BarrierFinished(true));

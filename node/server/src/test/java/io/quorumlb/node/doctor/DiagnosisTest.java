@@ -22,6 +22,7 @@ import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.RepairCounts;
 import io.quorumlb.node.core.report.state.RouteReport;
 import io.quorumlb.node.core.report.state.SwitchReport;
+import io.quorumlb.node.core.report.state.TableReport;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.proto.v1.DiagnoseResponse;
 import io.quorumlb.proto.v1.Examination;
@@ -85,7 +86,8 @@ class DiagnosisTest {
                 0,
                 Duration.ZERO,
                 Duration.ZERO,
-                Optional.of(new Fingerprint(tables.getOrDefault(node, TABLE), TABLE)));
+                Optional.of(new Fingerprint(tables.getOrDefault(node, TABLE), TABLE)),
+                TableReport.NONE);
         var report = new NodeReport(
                 leads ? new Leadership.Leading(7) : new Leadership.Following(7, N1),
                 1,

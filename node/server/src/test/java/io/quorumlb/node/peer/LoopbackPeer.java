@@ -5,6 +5,8 @@ import io.grpc.Server;
 import io.grpc.ServerCredentials;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.net.IpFamily;
@@ -15,6 +17,7 @@ import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.GetMembershipResponse;
+import io.quorumlb.proto.v1.ListConnectionsResponse;
 import io.quorumlb.proto.v1.MemberCounters;
 import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.NodeProbes;
@@ -55,6 +58,9 @@ final class LoopbackPeer implements AutoCloseable {
     /** Its way to the leader. */
     volatile LeaderCalls leader = UnreachableLeader.forOthers();
 
+    /** Streams its connection table. */
+    volatile Consumer<ServerCallStreamObserver<ListConnectionsResponse>> connections = StreamObserver::onCompleted;
+
     private final Server server;
     private final int boundPort;
 
@@ -82,7 +88,8 @@ final class LoopbackPeer implements AutoCloseable {
                         .setAnswered(true)
                         .build(),
                 GetMembershipResponse::getDefaultInstance,
-                tally);
+                tally,
+                response -> connections.accept(response));
         server = start(port, credentials, endpoint);
         boundPort = server.getPort();
     }

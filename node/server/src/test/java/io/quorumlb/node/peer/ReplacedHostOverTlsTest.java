@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.quorumlb.consensus.model.ClusterNode;
@@ -86,7 +87,8 @@ class ReplacedHostOverTlsTest {
                 List::of,
                 Examination::getDefaultInstance,
                 this::membership,
-                new PeerStatistics(_ -> {}));
+                new PeerStatistics(_ -> {}),
+                StreamObserver::onCompleted);
         try (PeerAccess first = access(ca, N1, "192.0.2.11");
                 PeerAccess old = access(ca, N3, "192.0.2.13")) {
             Server server = NettyServerBuilder.forAddress(

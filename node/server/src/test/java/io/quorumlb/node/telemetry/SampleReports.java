@@ -19,6 +19,7 @@ import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.report.state.RepairCounts;
 import io.quorumlb.node.core.report.state.RouteReport;
 import io.quorumlb.node.core.report.state.SwitchReport;
+import io.quorumlb.node.core.report.state.TableReport;
 import io.quorumlb.ovs.pipeline.DropCause;
 import io.quorumlb.ovs.pipeline.FlowCounterKey;
 import io.quorumlb.ovs.pipeline.PacketCount;
@@ -68,7 +69,8 @@ final class SampleReports {
                         3,
                         Duration.ofMillis(250),
                         Duration.ofMillis(1500),
-                        Optional.empty()),
+                        Optional.empty(),
+                        TableReport.NONE),
                 List.of(pool),
                 true,
                 "",

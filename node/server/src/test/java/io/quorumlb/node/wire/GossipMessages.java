@@ -9,6 +9,7 @@ import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.Suspicion;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
@@ -29,6 +30,8 @@ import io.quorumlb.node.core.report.state.RepairCounts;
 import io.quorumlb.node.core.report.state.RouteGap;
 import io.quorumlb.node.core.report.state.RouteReport;
 import io.quorumlb.node.core.report.state.SwitchReport;
+import io.quorumlb.node.core.report.state.TableReport;
+import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.proto.v1.GossipBeat;
 import java.time.Duration;
@@ -200,7 +203,8 @@ public final class GossipMessages {
                 count(random),
                 millis(random),
                 millis(random),
-                fingerprint(random));
+                fingerprint(random),
+                new TableReport(TableStatus.FILLING, "it was paused", new TreeSet<>(List.of(new MacAddress(2)))));
         return new NodeReport(
                 leadership,
                 count(random),

@@ -33,6 +33,7 @@ final class PackageTable {
         "ovs.flow",
         "ovs.hash",
         "ovs.packet",
+        "ovs.connection",
         "ovs.pipeline",
         "maglev",
         "net"
@@ -122,7 +123,9 @@ final class PackageTable {
         pure("ovs.flow", "net");
         pure("ovs.packet", "ovs.flow", "maglev", "net");
         pure("ovs.hash", "maglev", "net");
-        pure("ovs.pipeline", "ovs.flow", "ovs.hash", "maglev", "net").with("java.util.regex");
+        pure("ovs.connection", "ovs.flow", "ovs.packet", "maglev", "net");
+        pure("ovs.pipeline", "ovs.connection", "ovs.flow", "ovs.hash", "maglev", "net")
+                .with("java.util.regex");
         coreData("time");
         coreData("memo");
         coreData("report.state");
@@ -189,13 +192,23 @@ final class PackageTable {
                         "ovs.hash",
                         "ovs.openflow",
                         "ovs.packet",
+                        "ovs.connection",
                         "ovs.pipeline",
                         "ovs.unixctl",
                         "maglev",
                         "net")
                 .with(SLF4J);
         shell("simulated.log", "consensus.log", "consensus.machine", "consensus.model", "consensus.wire");
-        shell("simulated.ovs", "ovs.flow", "ovs.hash", "ovs.install", "ovs.packet", "ovs.pipeline", "maglev", "net");
+        shell(
+                "simulated.ovs",
+                "ovs.connection",
+                "ovs.flow",
+                "ovs.hash",
+                "ovs.install",
+                "ovs.packet",
+                "ovs.pipeline",
+                "maglev",
+                "net");
         shell("node.state", "node.core", "consensus.machine");
         shell(
                         "node.wire",
@@ -210,6 +223,7 @@ final class PackageTable {
                         "consensus.wire",
                         "ovs.flow",
                         "ovs.hash",
+                        "ovs.connection",
                         "ovs.pipeline",
                         "maglev",
                         "net",
@@ -240,6 +254,8 @@ final class PackageTable {
                         "consensus.model",
                         "consensus.raft",
                         "consensus.wire",
+                        "ovs.connection",
+                        "ovs.install",
                         "net",
                         "proto.v1")
                 .with(PROTOBUF, GRPC, NETTY, SLF4J);
@@ -301,6 +317,7 @@ final class PackageTable {
                         "consensus.model",
                         "consensus.ownership",
                         "consensus.pool",
+                        "ovs.connection",
                         "ovs.pipeline",
                         "maglev",
                         "net")

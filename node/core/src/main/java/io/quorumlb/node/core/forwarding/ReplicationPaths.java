@@ -18,7 +18,7 @@ import java.util.SortedMap;
  * Derives the paths on which the switch exchanges copies of connections. They follow from the committed links, so a
  * restarted controller finds the same flows.
  */
-final class ReplicationPaths {
+public final class ReplicationPaths {
     private ReplicationPaths() {}
 
     /** Returns the desired replication; empty while the cluster uses the released flows. */
@@ -34,14 +34,30 @@ final class ReplicationPaths {
             if (!node.equals(step.settings.self())) {
                 List<Replication.Peer> paths = paths(cluster, node, segments, ports);
                 senders.addAll(paths);
-                paths.stream().findFirst().ifPresent(receivers::add);
+                if (!step.datapath.table().deadReceivers().contains(node)) {
+                    paths.stream().findFirst().ifPresent(receivers::add);
+                }
             }
         }
         return Optional.of(new Replication(
                 cluster.connectionTag().getAsLong(),
                 receivers,
                 senders.stream().distinct().toList(),
-                false));
+                step.datapath.table().filling()));
+    }
+
+    /** Returns a port on which this node exchanges copies and whose link is down; empty if there is none. */
+    public static Optional<String> portWithoutCarrier(StepContext step) {
+        // Nodes prefer the same segments, so they send on the link on which they receive.
+        return step.settings.segments().entrySet().stream()
+                .filter(link -> step.datapath.setup().isLinkDown(link.getValue().port()))
+                .filter(link -> byPreference(step.log.cluster().model()).stream()
+                        .map(Segment::name)
+                        .filter(step.settings.segments()::containsKey)
+                        .findFirst()
+                        .equals(Optional.of(link.getKey())))
+                .map(link -> link.getValue().port())
+                .findFirst();
     }
 
     /**

@@ -19,7 +19,8 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.connection.Replication;
+import io.quorumlb.ovs.pipeline.ReadBack;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
@@ -149,11 +150,7 @@ public final class RouteAnnouncement {
         boolean awaitsFingerprint = step.log.caughtUp()
                 && !step.fingerprint.accepted()
                 && step.fingerprint.problem().isEmpty();
-        boolean forwards = step.datapath
-                .snapshot()
-                .filter(held -> held.own().values().stream()
-                        .anyMatch(flow -> Cookie.isKind(flow.flow().cookie(), Cookie.Kind.MARKER)))
-                .isPresent();
+        boolean forwards = step.datapath.snapshot().filter(ReadBack::hasPools).isPresent();
         if (!forwards || inMaintenance(step)) {
             return Optional.empty();
         }
@@ -175,6 +172,7 @@ public final class RouteAnnouncement {
                 step.datapath.verified(),
                 step.datapath.quarantine(),
                 step.announcement.desired(),
+                step.datapath.table().filling(),
                 withdrawDue);
         if (!inputs.isSameAs(step.announcement.decisionInputs())) {
             decide(step, withdrawDue);
@@ -200,6 +198,10 @@ public final class RouteAnnouncement {
         if (step.datapath.snapshot().isEmpty()) {
             setOwned(step, new TreeSet<>());
         }
+        boolean filling = isFilling(step);
+        if (filling) {
+            setDesired(step, Desired.WITHDRAW, new TreeSet<>(), "filling its connection table");
+        }
         step.datapath.verified().ifPresent(verified -> {
             SortedSet<IpAddress> disabled = step.log.cluster().model().disabledVips();
             SortedSet<IpAddress> vips = verifiedVips(verified);
@@ -210,6 +212,12 @@ public final class RouteAnnouncement {
             SortedSet<IpAddress> owned = new TreeSet<>(vips);
             owned.retainAll(ownedVips.keySet());
             vips.removeAll(owned);
+            if (filling) {
+                // It takes no more VIPs. The leader moves the ones that it has if the transfer takes long.
+                owned.removeIf(vip -> !answers(verified, vip));
+                setOwned(step, owned);
+                return;
+            }
             setOwned(step, owned);
             Optional<String> withheld = withholdFamilies(step, verified, vips).or(() -> obstacle);
             if (!vips.isEmpty()) {
@@ -261,12 +269,25 @@ public final class RouteAnnouncement {
             step.announcement.owned().stream()
                     .filter(vip -> step.datapath
                             .verified()
-                            .map(verified ->
-                                    verified.segments().values().stream().anyMatch(port -> port.answers(vip)))
+                            .map(verified -> answers(verified, vip))
                             .orElse(true))
                     .forEach(vips::add);
         }
         return vips;
+    }
+
+    private static boolean answers(SwitchIntent verified, IpAddress vip) {
+        return verified.segments().values().stream().anyMatch(port -> port.answers(vip));
+    }
+
+    /** Stays true after the transfer until the switch no longer drops the packets of unknown connections. */
+    private static boolean isFilling(StepContext step) {
+        return step.datapath.table().filling()
+                || step.datapath
+                        .verified()
+                        .flatMap(SwitchIntent::replication)
+                        .filter(Replication::filling)
+                        .isPresent();
     }
 
     private static void setOwned(StepContext step, SortedSet<IpAddress> owned) {

@@ -6,7 +6,6 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.node.core.install.state.SwitchSetup;
 import io.quorumlb.node.core.network.AddressRedirects;
 import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.network.state.Attachment;
@@ -56,12 +55,9 @@ public final class VipObstacles {
     }
 
     private static Optional<String> checkCarrier(NodeState state, Attachment attachment) {
-        SwitchSetup setup = state.datapath().setup();
-        return setup.database()
-                .filter(_ -> setup.failure().isEmpty())
-                .map(database -> database.ports().get(attachment.port()))
-                .filter(port -> port.linkState().equals("down"))
-                .map(_ -> "the link of port %s is down".formatted(attachment.port()));
+        return state.datapath().setup().isLinkDown(attachment.port())
+                ? Optional.of("the link of port %s is down".formatted(attachment.port()))
+                : Optional.empty();
     }
 
     private Optional<String> checkPools(IpAddress vip) {

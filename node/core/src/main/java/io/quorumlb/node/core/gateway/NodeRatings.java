@@ -6,6 +6,7 @@ import io.quorumlb.node.core.gateway.state.PeerPathState;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
@@ -18,12 +19,15 @@ import java.util.TreeMap;
  * once.
  *
  * <p>A node counts as failed if it is out of service or in maintenance, reports its switch down for longer than a
- * switch restart takes, or is silent on both gossip and its datapath. A controller crash alone moves nothing: the
+ * switch restart takes, takes long to fill its connection table, or is silent on both gossip and its datapath. A controller crash alone moves nothing: the
  * switch keeps forwarding and the restarted controller finds it unchanged.
  */
 public final class NodeRatings {
     /** Longer than a switch restart takes. */
     private static final Duration SWITCH_RESTART_GRACE = Duration.ofSeconds(1);
+
+    /** Meanwhile the node drops the packets of unknown connections, which TCP retransmits. */
+    private static final Duration FILLING_GRACE = Duration.ofSeconds(3);
 
     /** By then the watchdog has demoted the routes, and no controller updates the switch. */
     public static final Duration CONTROLLER_DOWN_LIMIT = Duration.ofSeconds(20);
@@ -47,8 +51,17 @@ public final class NodeRatings {
         SortedMap<NodeId, NodeStability> stability = new TreeMap<>();
         for (NodeId node : step.settings.nodes()) {
             NodeStability before = step.gateways.stability().getOrDefault(node, NodeStability.NONE);
-            boolean steady = isSteady(step, node) && (before.steadySince().isPresent() || isVerified(step, node));
-            stability.put(node, before.next(withoutSwitch(step, node), steady, isInContact(step, node), step.now));
+            boolean steady = isSteady(step, node)
+                    && !isFilling(step, node)
+                    && (before.steadySince().isPresent() || isVerified(step, node));
+            stability.put(
+                    node,
+                    before.next(
+                            withoutSwitch(step, node),
+                            steady,
+                            isInContact(step, node),
+                            isFilling(step, node),
+                            step.now));
         }
         step.gateways = step.gateways.withStability(stability, nextCheck);
     }
@@ -124,6 +137,9 @@ public final class NodeRatings {
         if (hasLostSwitch(step, node)) {
             return Optional.of("cannot reach its switch");
         }
+        if (isFillingForLong(step, node)) {
+            return Optional.of("is filling its connection table");
+        }
         return PeerPathProbe.silent(step, node) ? silenceReason(step, node) : Optional.empty();
     }
 
@@ -162,6 +178,23 @@ public final class NodeRatings {
                 : report(step, node)
                         .filter(nodeReport -> nodeReport.datapath().failed())
                         .isPresent();
+    }
+
+    private static boolean isFilling(StepContext step, NodeId node) {
+        return node.equals(step.settings.self())
+                ? step.datapath.table().filling()
+                : report(step, node)
+                        .filter(last -> last.datapath().table().status() == TableStatus.FILLING)
+                        .isPresent();
+    }
+
+    private static boolean isFillingForLong(StepContext step, NodeId node) {
+        return step.gateways
+                .stability()
+                .getOrDefault(node, NodeStability.NONE)
+                .fillingSince()
+                .filter(since -> step.now.since(since).compareTo(FILLING_GRACE) > 0)
+                .isPresent();
     }
 
     private static boolean isSteady(StepContext step, NodeId node) {

@@ -171,6 +171,7 @@ public final class FlowReconciler {
     /** Verifies the flows again after a process pause. */
     public static void onResume(StepContext step) {
         step.datapath = step.datapath.unverified();
+        TableGaps.onResume(step);
         if (step.datapath.phase() != Phase.IDLE) {
             // The call in flight may predate the pause.
             step.datapath = step.datapath.readAgain(step.now);
@@ -254,7 +255,9 @@ public final class FlowReconciler {
                 step.log.cluster(),
                 step.neighbours.version(),
                 step.network.view(),
-                step.datapath.dump().version());
+                step.datapath.dump().version(),
+                step.datapath.table().filling(),
+                step.datapath.table().deadReceivers());
         if (step.datapath.compared().isPresent()
                 && step.datapath.reconciledInputs().equals(Optional.of(inputs))) {
             return;

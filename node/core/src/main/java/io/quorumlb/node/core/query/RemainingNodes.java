@@ -78,6 +78,23 @@ public record RemainingNodes(SortedSet<NodeId> staying, int required, int voters
         return new RemainingNodes(staying, voters.size() / 2 + 1, voters.size(), missing);
     }
 
+    /**
+     * Returns one message for each other node in service whose connection table is not complete. Such a node may
+     * need the entries of the given one, and would break the connections that it takes over.
+     */
+    public static List<String> incompleteTables(NodeState state, NodeId node, MonotonicTime now) {
+        return ClusterViews.of(state, now).nodes().stream()
+                .filter(view ->
+                        !view.node().equals(node) && state.cluster().nodes().isForwarding(view.node()))
+                .flatMap(view -> view
+                        .freshReport()
+                        .filter(report -> report.datapath().connected())
+                        .flatMap(report -> report.datapath().table().describeGap())
+                        .map(gap -> view.node() + " " + gap)
+                        .stream())
+                .toList();
+    }
+
     /** Returns a message if the remaining nodes would not form a quorum; empty if they would. */
     public Optional<String> quorumProblem(NodeId node) {
         if (staying.size() >= required) {

@@ -103,7 +103,9 @@ public final class ClusterViews {
                 return gap;
             }
         }
-        return node.freshReport().flatMap(report -> unansweredVip(state.cluster(), node.node(), report));
+        return node.freshReport()
+                .flatMap(report -> unansweredVip(state.cluster(), node.node(), report)
+                        .or(report.datapath().table()::describeGap));
     }
 
     private static Optional<String> unansweredVip(ClusterState cluster, NodeId node, NodeReport report) {

@@ -133,7 +133,8 @@ public final class ReportBuilder {
                 datapath.outage().restarts(),
                 datapath.outage().last(),
                 datapath.snapshot().isPresent() ? now.since(datapath.dump().at()) : Duration.ZERO,
-                state.fingerprint().known());
+                state.fingerprint().known(),
+                datapath.table().report());
     }
 
     private static List<PoolReport> pools(NodeState state, MonotonicTime now) {

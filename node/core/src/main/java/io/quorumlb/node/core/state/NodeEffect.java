@@ -8,6 +8,7 @@ import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.health.state.ProbeTarget;
+import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.packet.NeighbourEntry;
@@ -70,6 +71,16 @@ public sealed interface NodeEffect {
      * @param destination the Ethernet destination of the test packets
      */
     record TakeFingerprint(long number, MacAddress source, MacAddress destination) implements NodeEffect {}
+
+    /**
+     * Writes a peer's connection table into the switch, and ends any earlier transfer. Results in {@link
+     * NodeEvent.TableTransferred} or {@link NodeEvent.TableTransferFailed}.
+     *
+     * @param number matches the result to the request
+     * @param peerComplete true if the peer reports a complete table, whose entries then override this switch's
+     * @param replication the replication that the switch is verified to have
+     */
+    record PullTable(long number, NodeId peer, boolean peerComplete, Replication replication) implements NodeEffect {}
 
     /** Computes the digest of the committed state at a Raft index. Results in {@link NodeEvent.StateDigestComputed}. */
     record ComputeStateDigest(long index, ClusterState state) implements NodeEffect {}

@@ -111,6 +111,18 @@ public sealed interface NodeEvent {
     /** The connection to the switch was lost, so its contents are unknown. */
     record SwitchLost(String reason) implements NodeEvent {}
 
+    /**
+     * A peer's connection table was written into the switch.
+     *
+     * @param number the number of the request
+     * @param entries the number of entries received
+     * @param complete true if the peer's table was complete throughout the transfer
+     */
+    record TableTransferred(long number, long entries, boolean complete) implements NodeEvent {}
+
+    /** A transfer of a peer's connection table failed. Some of its entries may have been written. */
+    record TableTransferFailed(long number, String reason) implements NodeEvent {}
+
     /** OVSDB reported the switch's configuration. */
     record DatabaseRead(SwitchDatabase database) implements NodeEvent {}
 

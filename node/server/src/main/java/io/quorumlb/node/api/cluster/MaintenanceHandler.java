@@ -41,6 +41,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Handles SetNodeMaintenance and GetNodeMaintenance. */
 public final class MaintenanceHandler {
@@ -79,10 +80,12 @@ public final class MaintenanceHandler {
         }
         RemainingNodes remaining = RemainingNodes.without(state, node, now());
         if (!request.getForce() && state.cluster().nodes().maintenance(node).isEmpty()) {
-            remaining.quorumProblem(node).ifPresent(reason -> {
-                throw ApiErrors.rejected(
-                        new Outcome.Rejected(Cause.LIMIT, "node", reason + "; use force (--force) to proceed anyway"));
-            });
+            tableProblem(state, node, now())
+                    .or(() -> remaining.quorumProblem(node))
+                    .ifPresent(reason -> {
+                        throw ApiErrors.rejected(new Outcome.Rejected(
+                                Cause.LIMIT, "node", reason + "; use force (--force) to proceed anyway"));
+                    });
         }
         return new Command.SetMaintenance(
                 node,
@@ -91,6 +94,16 @@ public final class MaintenanceHandler {
                 by,
                 remaining.staying(),
                 request.getForce() ? 0 : remaining.required());
+    }
+
+    /** Returns a message if taking a running node out now could break connections; empty if it could not. */
+    static Optional<String> tableProblem(NodeState state, NodeId node, MonotonicTime now) {
+        List<String> incomplete = RemainingNodes.incompleteTables(state, node, now);
+        return incomplete.isEmpty() || !ClusterViews.view(state, node, now).reachable()
+                ? Optional.empty()
+                : Optional.of(
+                        "%s, so connections could break without %s: retry once 'lbctl cluster status' shows CONVERGED"
+                                .formatted(String.join("; ", incomplete), node));
     }
 
     public GetNodeMaintenanceResponse get(GetNodeMaintenanceRequest request) {
@@ -119,6 +132,7 @@ public final class MaintenanceHandler {
                                         ? gap.orElse("")
                                         : record.report().notAnnouncedReason()));
         gateways(state, node).forEach(response::addGateways);
+        response.addAllIncompleteTables(RemainingNodes.incompleteTables(state, node, now()));
         response.addAllVips(VipListing.involving(state, node, now()));
         if (view.reachable()) {
             NodeCounters counters = node.equals(state.settings().self())
@@ -140,8 +154,14 @@ public final class MaintenanceHandler {
         if (!view.reachable()) {
             return ClusterViews.describeUnreachable(view);
         }
-        return state.cluster().model().pools().values().stream()
-                .flatMap(pool -> unverified(state, view, pool).stream())
+        return Stream.concat(
+                        state.cluster().model().pools().values().stream()
+                                .flatMap(pool -> unverified(state, view, pool).stream()),
+                        view
+                                .freshReport()
+                                .flatMap(report -> report.datapath().table().describeGap())
+                                .map(gap -> "it " + gap)
+                                .stream())
                 .collect(Collectors.joining("; "));
     }
 

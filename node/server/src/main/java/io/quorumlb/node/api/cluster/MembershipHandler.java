@@ -128,6 +128,15 @@ public final class MembershipHandler {
                                 .formatted(node.id(), listener.name())));
             });
         }
+        if (state.cluster().nodes().isForwarding(node.id())) {
+            MaintenanceHandler.tableProblem(state, node.id(), now).ifPresent(reason -> {
+                throw ApiErrors.rejected(new Outcome.Rejected(
+                        Outcome.Cause.LIMIT,
+                        "id",
+                        "%s. To remove it anyway, run 'lbctl node maintenance on %s --force' first"
+                                .formatted(reason, node.id())));
+            });
+        }
         return new Command.RemoveNode(node.id());
     }
 

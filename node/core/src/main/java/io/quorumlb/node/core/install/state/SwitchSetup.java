@@ -27,4 +27,12 @@ public record SwitchSetup(Optional<SwitchDatabase> database, String failure, Lis
                 .map(type -> type.isEmpty() ? "system" : type)
                 .orElse("");
     }
+
+    /** Returns true if OVSDB currently shows the port without carrier. */
+    public boolean isLinkDown(String port) {
+        return database.filter(_ -> failure.isEmpty())
+                .map(known -> known.ports().get(port))
+                .filter(known -> known.linkState().equals("down"))
+                .isPresent();
+    }
 }

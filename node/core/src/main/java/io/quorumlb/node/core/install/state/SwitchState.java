@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.install.state;
 
 import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.node.core.install.state.SwitchComparison.Attempt;
 import io.quorumlb.node.core.network.state.NetworkView;
@@ -32,6 +33,7 @@ import java.util.TreeMap;
  * @param reconciledInputs the inputs of the last comparison, which stays valid while they are unchanged
  * @param handovers the progress with the handovers in the connection table
  * @param quarantine the pools and listeners that a defect keeps from being installed
+ * @param table the completeness of the connection table
  */
 @RecordBuilder
 public record SwitchState(
@@ -46,7 +48,8 @@ public record SwitchState(
         SwitchSetup setup,
         Optional<ReconcileInputs> reconciledInputs,
         HandoverWatchState handovers,
-        Quarantine quarantine)
+        Quarantine quarantine,
+        TableState table)
         implements SwitchStateBuilder.With {
     /**
      * All inputs of the desired and the observed switch state.
@@ -55,8 +58,16 @@ public record SwitchState(
      * @param neighbours the version of the neighbour table
      * @param network the kernel's interfaces
      * @param dump the version of the flow dump
+     * @param filling true while the connection table is being filled
+     * @param deadReceivers the nodes that get no copies of connections
      */
-    public record ReconcileInputs(ClusterState cluster, long neighbours, Optional<NetworkView> network, long dump) {
+    public record ReconcileInputs(
+            ClusterState cluster,
+            long neighbours,
+            Optional<NetworkView> network,
+            long dump,
+            boolean filling,
+            SortedSet<NodeId> deadReceivers) {
         /** Returns the pools that may be served differently than with the earlier inputs; empty if any pool may be. */
         public Optional<SortedSet<Integer>> changedPools(ReconcileInputs earlier) {
             if (neighbours != earlier.neighbours
@@ -99,7 +110,8 @@ public record SwitchState(
                 SwitchSetup.unknown(),
                 Optional.empty(),
                 HandoverWatchState.initial(now),
-                Quarantine.NONE);
+                Quarantine.NONE,
+                TableState.INITIAL);
     }
 
     public Optional<SwitchSnapshot> snapshot() {

@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param lastOutage the duration of the last restart, from detection to verification; zero if there was none
  * @param readBackAge the time since the last successful flow dump
  * @param fingerprint the hash fingerprint; empty until it is taken
+ * @param table the completeness of its connection table
  */
 @RecordBuilder
 public record SwitchReport(
@@ -38,7 +39,8 @@ public record SwitchReport(
         long restarts,
         Duration lastOutage,
         Duration readBackAge,
-        Optional<Fingerprint> fingerprint)
+        Optional<Fingerprint> fingerprint,
+        TableReport table)
         implements SwitchReportBuilder.With {
     /** Returns true if the switch could not be read. */
     public boolean failed() {

@@ -1,0 +1,80 @@
+package io.quorumlb.ovs.install;
+
+import io.quorumlb.ovs.connection.ConnectionEntry;
+import io.quorumlb.ovs.connection.CopyKind;
+import io.quorumlb.ovs.connection.StoredEntry;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/** Writes the entries of another switch into a connection table. For one transfer, on one thread. */
+public final class TableMerge {
+    /** A collision only makes one copy replace an entry that it would otherwise have kept, or the reverse. */
+    private static final int HASH_BITS = 24;
+
+    private final ConnectionTable table;
+    private final long tag;
+    private final BitSet carriedConnections = new BitSet();
+    private final BitSet carriedEntries = new BitSet();
+
+    /** Creates a merge that keeps the entries of the connections that this switch carries. */
+    public TableMerge(ConnectionTable table, long tag) {
+        this.table = table;
+        this.tag = tag;
+    }
+
+    /** Returns the entries of one part that another switch needs: those of established connections. */
+    public static List<ConnectionEntry> established(ConnectionTable table, int part) throws DatapathException {
+        return table.read(part).stream()
+                .map(StoredEntry::entry)
+                .filter(entry -> entry.is(ConnectionEntry.ESTABLISHED) && !entry.is(ConnectionEntry.CLOSED))
+                .toList();
+    }
+
+    /**
+     * Lets the other switch's entries replace those that this switch has carried so far. While it received no copies,
+     * their connections may have ended and their clients may have reused the ports.
+     */
+    public void distrustCarriedEntries() throws DatapathException {
+        int parts = table.parts();
+        for (int part = 0; part < parts; part++) {
+            for (ConnectionEntry entry : established(table, part)) {
+                if (entry.is(ConnectionEntry.CARRIED)) {
+                    carriedConnections.set(connectionHash(entry));
+                    carriedEntries.set(entryHash(entry));
+                }
+            }
+        }
+    }
+
+    /** Writes some of the other switch's entries. */
+    public void write(List<ConnectionEntry> entries) throws DatapathException {
+        Map<Boolean, List<ConnectionEntry>> byConflict = entries.stream()
+                .collect(Collectors.partitioningBy(entry ->
+                        carriedConnections.get(connectionHash(entry)) && !carriedEntries.get(entryHash(entry))));
+        table.receive(tag, CopyKind.OPEN, byConflict.getOrDefault(true, List.of()));
+        table.restore(tag, byConflict.getOrDefault(false, List.of()));
+    }
+
+    private static int connectionHash(ConnectionEntry entry) {
+        return spread(mix(
+                mix(entry.client().hashCode(), entry.vip().hashCode()),
+                mix(
+                        entry.clientPort() << Short.SIZE | entry.vipPort(),
+                        entry.protocol().number())));
+    }
+
+    private static int entryHash(ConnectionEntry entry) {
+        return spread(mix(connectionHash(entry), Objects.hash(entry.member(), entry.labelHigh(), entry.labelLow())));
+    }
+
+    private static int mix(int one, int other) {
+        return Integer.rotateLeft(one * 0x9e3779b1, 15) + other;
+    }
+
+    private static int spread(int hash) {
+        return (hash * 0x9e3779b1) >>> (Integer.SIZE - HASH_BITS);
+    }
+}

@@ -1,0 +1,147 @@
+package io.quorumlb.node.core.install;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.forwarding.ReplicationPaths;
+import io.quorumlb.node.core.forwarding.TrackedTraffic;
+import io.quorumlb.node.core.install.state.TableGap;
+import io.quorumlb.node.core.install.state.TableGap.Kind;
+import io.quorumlb.node.core.install.state.TableState;
+import io.quorumlb.node.core.memo.DecisionInputs;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.pipeline.ReadBack;
+import java.util.Optional;
+
+/**
+ * Notices the periods in which the switch missed copies of connections.
+ *
+ * <p>A controller cannot tell whether a pause or a partition also stopped its switch. The other nodes can, and fail its
+ * gateways over in that case, so such a gap is only {@linkplain Kind#POSSIBLE possible} until the Raft log shows that.
+ */
+final class TableGaps {
+    private TableGaps() {}
+
+    private record Cause(Kind kind, String reason) {}
+
+    static void detect(StepContext step) {
+        observe(step);
+        TableState table = step.datapath.table();
+        long losses = step.datapath.outage().losses();
+        if (losses != table.switchLosses()) {
+            step.datapath = step.datapath.withTable(table.withSwitchLosses(losses));
+            open(step, Kind.CERTAIN, "its switch stopped or restarted");
+        }
+        if (!table.assessed()) {
+            step.datapath.snapshot().filter(_ -> step.log.caughtUp()).ifPresent(snapshot -> assess(step, snapshot));
+        }
+        if (step.datapath.table().assessed()) {
+            checkConfirmations(step);
+            follow(step, ongoingCause(step));
+        }
+    }
+
+    private static void checkConfirmations(StepContext step) {
+        TableState table = step.datapath.table();
+        long revision = step.log.cluster().handovers().unconfirmed().getOrDefault(step.settings.self(), 0L);
+        if (revision > table.unconfirmedRevision()) {
+            step.datapath = step.datapath.withTable(table.withUnconfirmedRevision(revision));
+            open(step, Kind.POSSIBLE, "slots moved without its confirmation");
+        }
+    }
+
+    static void onResume(StepContext step) {
+        open(step, Kind.POSSIBLE, "it was paused");
+    }
+
+    private static void observe(StepContext step) {
+        TableState table = step.datapath.table();
+        var inputs = DecisionInputs.of(step.log.cluster(), step.datapath.snapshot());
+        if (inputs.isSameAs(table.inputs())) {
+            return;
+        }
+        boolean receiving =
+                step.datapath.snapshot().filter(ReadBack::receivesCopies).isPresent();
+        step.datapath = step.datapath.withTable(table.with()
+                .receiving(receiving)
+                .tracked(TrackedTraffic.exists(step.log.cluster()))
+                .inputs(inputs)
+                .build());
+        if (table.receiving() && !receiving) {
+            open(step, Kind.CERTAIN, "its switch lost its flows");
+        }
+    }
+
+    /** A switch that forwarded while its controller was down has missed nothing, and must see no flow change. */
+    private static void assess(StepContext step, SwitchSnapshot snapshot) {
+        step.datapath = step.datapath.withTable(step.datapath.table().withAssessed(true));
+        ClusterState cluster = step.log.cluster();
+        if (cluster.connectionTag().isEmpty()) {
+            return;
+        }
+        DeadReceivers.adopt(step, snapshot);
+        if (ReadBack.isFilling(snapshot)) {
+            open(step, Kind.CERTAIN, "its previous controller did not finish the transfer");
+        } else if (!step.datapath.table().receiving() && !ReadBack.hasPools(snapshot)) {
+            open(step, Kind.CERTAIN, "its switch started empty");
+        } else if (!step.datapath.table().receiving()) {
+            // During an upgrade the other tables have only just begun too.
+            open(step, Kind.TOLERATED, "its switch had the flows of feature level 1");
+        } else if (isFailedOver(step, step.settings.self()) && cluster.inService(step.settings.self())) {
+            open(step, Kind.TOLERATED, "its gateways had failed over when its controller started");
+        }
+    }
+
+    private static Optional<Cause> ongoingCause(StepContext step) {
+        Optional<String> linkDown = ReplicationPaths.portWithoutCarrier(step);
+        if (linkDown.isPresent()) {
+            return Optional.of(new Cause(Kind.CERTAIN, "the link of port %s went down".formatted(linkDown.get())));
+        }
+        if (!step.log.cluster().inService(step.settings.self())) {
+            return Optional.of(new Cause(Kind.POSSIBLE, "it left service"));
+        }
+        return new TablePeers(step).isCutOff()
+                ? Optional.of(new Cause(Kind.POSSIBLE, "it lost contact with the other nodes"))
+                : Optional.empty();
+    }
+
+    private static void follow(StepContext step, Optional<Cause> cause) {
+        Optional<TableGap> gap = step.datapath.table().gap();
+        if (cause.isPresent()) {
+            Kind kind = cause.get().kind();
+            if (gap.filter(known -> known.ongoing() && known.kind().compareTo(kind) >= 0)
+                    .isEmpty()) {
+                update(step, open(step, kind, cause.get().reason()).withOngoing(true));
+            }
+        } else if (gap.isPresent()) {
+            TableGap known =
+                    gap.get().ongoing() ? open(step, gap.get().kind(), gap.get().reason()) : gap.get();
+            if (known.kind() == Kind.POSSIBLE && step.log.caughtUp() && isFailedOver(step, step.settings.self())) {
+                update(step, known.withKind(Kind.CERTAIN));
+            }
+        }
+    }
+
+    static boolean isFailedOver(StepContext step, NodeId node) {
+        return step.log.cluster().movedGateways().keySet().stream()
+                .anyMatch(gateway -> gateway.home().equals(node));
+    }
+
+    /** Starts the repair again, because the transfers so far may have missed connections. Returns the new gap. */
+    private static TableGap open(StepContext step, Kind kind, String reason) {
+        TableState table = step.datapath.table();
+        TableGap gap = table.gap()
+                .filter(known -> known.kind().compareTo(kind) > 0)
+                .map(known -> TableGap.of(known.kind(), known.reason(), step.now))
+                .orElseGet(() -> TableGap.of(kind, reason, step.now));
+        step.datapath = step.datapath.withTable(table.with()
+                .gap(Optional.of(gap))
+                .revision(table.revision() + 1)
+                .build());
+        return gap;
+    }
+
+    static void update(StepContext step, TableGap gap) {
+        step.datapath = step.datapath.withTable(step.datapath.table().withGap(Optional.of(gap)));
+    }
+}

@@ -1,0 +1,101 @@
+package io.quorumlb.node.core.install;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.network.state.InterfaceAddress;
+import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.node.core.report.state.TableStatus;
+import io.quorumlb.node.core.state.StepContext;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The reachable peers, as sources of connection entries and as substitutes for this node. */
+final class TablePeers {
+    /** The same limit as for node reachability in the cluster view. */
+    private static final Duration REACHABLE_LIMIT = Duration.ofSeconds(2);
+
+    /** After a start or a pause, the peers' gossip links reconnect within this time. */
+    private static final Duration CONTACT_DELAY = Duration.ofSeconds(3);
+
+    private final StepContext step;
+    private final SortedMap<NodeId, NodeReport> reports = new TreeMap<>();
+
+    TablePeers(StepContext step) {
+        this.step = step;
+        step.gossip.peers().forEach((node, record) -> {
+            if (isReachable(record)) {
+                record.report().ifPresent(report -> reports.put(node, report));
+            }
+        });
+    }
+
+    private boolean isReachable(PeerRecord record) {
+        return record.age(step.now)
+                .filter(age -> age.compareTo(REACHABLE_LIMIT) <= 0)
+                .isPresent();
+    }
+
+    /** Returns true while a silent peer may just not have been heard since this node started or resumed. */
+    boolean mayBeMore() {
+        return reports.size() + 1 < step.settings.nodes().size()
+                && step.now.since(step.gateways.observingSince()).compareTo(CONTACT_DELAY) < 0;
+    }
+
+    /** Returns true if a majority of the voters, which may go on without this node, is silent. */
+    boolean isCutOff() {
+        long present = step.settings.voters().stream()
+                .filter(node -> node.equals(step.settings.self()) || reports.containsKey(node))
+                .count();
+        return present < step.settings.majority() && !mayBeMore();
+    }
+
+    /** Returns true if a peer forwards with a table that is not known to lack entries. */
+    boolean canTakeTraffic() {
+        return mayBeMore()
+                || reports.entrySet().stream()
+                        .anyMatch(peer -> step.log.cluster().nodes().isForwarding(peer.getKey())
+                                && peer.getValue().announced()
+                                && (status(peer.getValue()) == TableStatus.COMPLETE
+                                        || status(peer.getValue()) == TableStatus.UNCONFIRMED));
+    }
+
+    /**
+     * Returns true if this node has applied what its peers have, and their switches send it copies. A transfer that
+     * starts earlier could miss connections.
+     */
+    boolean areInStep() {
+        return reports.values().stream()
+                .allMatch(report -> report.appliedIndex() <= step.log.appliedIndex()
+                        && (status(report) == TableStatus.UNKNOWN
+                                || !report.datapath().connected()
+                                || sendsCopiesHere(report)));
+    }
+
+    private boolean sendsCopiesHere(NodeReport report) {
+        return step.network.view().stream()
+                .flatMap(view -> view.interfaces().values().stream())
+                .map(InterfaceAddress::mac)
+                .anyMatch(report.datapath().table().receivers()::contains);
+    }
+
+    /** Returns the peers that can read their switch's table. */
+    List<NodeId> sources() {
+        return reports.entrySet().stream()
+                .filter(peer -> !peer.getValue().datapath().failed())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns true if the peer reports a complete table. */
+    boolean isComplete(NodeId peer) {
+        NodeReport report = reports.get(peer);
+        return report != null && status(report) == TableStatus.COMPLETE;
+    }
+
+    private static TableStatus status(NodeReport report) {
+        return report.datapath().table().status();
+    }
+}

@@ -1,0 +1,393 @@
+package io.quorumlb.node.core;
+
+import static io.quorumlb.node.core.ClusterFixture.N1;
+import static io.quorumlb.node.core.ClusterFixture.N2;
+import static io.quorumlb.node.core.ClusterFixture.N3;
+import static io.quorumlb.node.core.OwnedVipCluster.OF_N3;
+import static io.quorumlb.node.core.report.state.TableStatus.COMPLETE;
+import static io.quorumlb.node.core.report.state.TableStatus.FILLING;
+import static io.quorumlb.node.core.report.state.TableStatus.INCOMPLETE;
+import static io.quorumlb.node.core.report.state.TableStatus.UNCONFIRMED;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.field.PoolFields;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.query.RemainingNodes;
+import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.report.state.TableStatus;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.ovs.flow.SwitchDatabase;
+import io.quorumlb.ovs.pipeline.Cookie;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A node that has missed copies of connections. Pool web uses source NAT, so connections are always tracked. */
+@Tag("slow")
+class TableCompletenessTest {
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Duration LIMIT = Duration.ofSeconds(15);
+    private static final SimCluster TRACKING = tracking();
+
+    private final OwnedVipCluster cluster = new OwnedVipCluster(TRACKING.copy());
+    private final SimCluster sim = cluster.sim;
+
+    private static SimCluster tracking() {
+        SimCluster sim = replicated(new OwnedVipCluster().sim);
+        sim.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
+        sim.run(SECOND);
+        sim.forget();
+        return sim;
+    }
+
+    private static SimCluster replicated(SimCluster sim) {
+        sim.log.operator(new Command.SetConnectionTag(7));
+        sim.run(SECOND);
+        sim.forget();
+        return sim;
+    }
+
+    @Test
+    void restartedSwitchDropsUnknownConnectionsFromItsFirstFlowsAndGetsRoutesAfterTheTransfer() {
+        n3().muted.add(NodeEffect.PullTable.class);
+        restartSwitch(n3());
+        sim.until(() -> !pulls(N3).isEmpty(), LIMIT);
+
+        assertTrue(n3().state().datapath().verified().isPresent(), "the transfer starts after the flows");
+        assertTrue(n3().wanted(NodeEffect.ChangeSwitch.class).stream()
+                .map(change -> change.delta().add())
+                .filter(flows -> has(flows, Cookie.Kind.MARKER))
+                .allMatch(flows -> has(flows, Cookie.Kind.FILLING)));
+        sim.run(SECOND);
+        assertEquals(FILLING, status(N3));
+        assertTrue(dropsUnknown(N3));
+        assertFalse(exports(N3));
+
+        finishTransfer(N3);
+        sim.until(() -> exports(N3), LIMIT);
+        assertEquals(COMPLETE, status(N3));
+        assertFalse(dropsUnknown(N3));
+        assertEquals(1, pulls(N3).size());
+    }
+
+    @Test
+    void shortTransferMovesNoVipAndNoGateway() {
+        n3().muted.add(NodeEffect.PullTable.class);
+        restartSwitch(n3());
+        sim.run(Duration.ofSeconds(2));
+        finishTransfer(N3);
+        sim.run(Duration.ofSeconds(4));
+
+        assertEquals(N3, cluster.owner(OF_N3).node());
+        assertEquals(Map.of(), sim.log.state().movedGateways());
+    }
+
+    @Test
+    void longTransferMovesVipsAndGatewaysWhichReturnOnlyAfterIt() {
+        n3().muted.add(NodeEffect.PullTable.class);
+        restartSwitch(n3());
+        sim.run(Duration.ofSeconds(4));
+        assertNotEquals(N3, cluster.owner(OF_N3).node());
+
+        sim.run(Duration.ofSeconds(12));
+        assertEquals(2, sim.log.state().movedGateways().size());
+        assertFalse(n3().report().announces(OF_N3), "it qualifies as no VIP's owner");
+
+        finishTransfer(N3);
+        sim.until(() -> sim.log.state().movedGateways().isEmpty(), LIMIT);
+    }
+
+    @Test
+    void withoutTrackedConnectionsARestartedSwitchIsCompleteAtOnce() {
+        SimCluster plain = replicated(SimCluster.converged());
+        NodeDriver node = plain.node(N3);
+
+        restartSwitch(node);
+        plain.run(SECOND);
+
+        assertEquals(COMPLETE, node.report().datapath().table().status());
+        assertTrue(node.report().announced());
+        assertEquals(List.of(), node.wanted(NodeEffect.PullTable.class));
+        assertEquals(List.of(), node.said("connection table"));
+        assertTrue(node.wanted(NodeEffect.ChangeSwitch.class).stream()
+                .noneMatch(change -> has(change.delta().add(), Cookie.Kind.FILLING)));
+    }
+
+    @Test
+    void handoverSharedMemberPortAndAffinityEachMakeTheTableMatter() {
+        SimCluster plain = replicated(SimCluster.converged());
+        Listener second = TestObjects.listener(0, "second", IpAddress.parse("10.99.0.11"), Protocol.TCP, 80, 0);
+        for (Command change : List.of(
+                Command.setMemberAdmin("web", "be1", AdminState.DRAINED),
+                new Command.CreateListener("web", second),
+                new Command.UpdatePool("web", PoolFields.AFFINITY_TIMEOUT.to(Optional.of(Duration.ofMinutes(5)))))) {
+            SimCluster changed = plain.copy();
+            changed.log.operator(change);
+            changed.run(SECOND);
+            changed.node(N3).muted.add(NodeEffect.PullTable.class);
+
+            restartSwitch(changed.node(N3));
+            changed.run(SECOND);
+
+            assertEquals(FILLING, changed.node(N3).report().datapath().table().status(), change::toString);
+        }
+    }
+
+    @Test
+    void nodeThatMissedAChangeFetchesTheTableOnce() {
+        SimCluster plain = replicated(SimCluster.converged());
+        plain.node(N3).ovs.refuses = true;
+        plain.admin("be1", AdminState.DRAINED);
+        plain.until(() -> plain.log.state().handovers().unconfirmed().containsKey(N3), LIMIT);
+        plain.run(Duration.ofMillis(100));
+        assertEquals(UNCONFIRMED, plain.node(N3).report().datapath().table().status());
+
+        plain.node(N3).ovs.refuses = false;
+        plain.run(Duration.ofSeconds(4));
+
+        assertEquals(COMPLETE, plain.node(N3).report().datapath().table().status());
+        assertEquals(1, plain.node(N3).wanted(NodeEffect.PullTable.class).size());
+    }
+
+    @Test
+    void controllerRestartWritesNoFlowAndKeepsItsRoutes() {
+        sim.restartControllers(N3);
+        sim.run(Duration.ofSeconds(4));
+
+        assertEquals(COMPLETE, status(N3));
+        assertUndisturbed(N3);
+        assertEquals(List.of(), pulls(N3));
+    }
+
+    @Test
+    void restartedControllerResumesAnUnfinishedTransfer() {
+        n3().muted.add(NodeEffect.PullTable.class);
+        restartSwitch(n3());
+        sim.until(() -> !pulls(N3).isEmpty(), LIMIT);
+
+        sim.restartControllers(N3);
+        n3().muted.add(NodeEffect.PullTable.class);
+        sim.until(() -> !pulls(N3).isEmpty(), LIMIT);
+
+        assertEquals(FILLING, status(N3));
+        assertEquals(List.of(), n3().wanted(NodeEffect.ChangeSwitch.class));
+        assertEquals(List.of(), n3().wanted(NodeEffect.Announce.class));
+    }
+
+    @Test
+    void controllerPauseFetchesTheTableWithoutLeavingTraffic() {
+        n3().muted.add(NodeEffect.PullTable.class);
+        n3().frozen = true;
+        sim.run(Duration.ofSeconds(6));
+        n3().frozen = false;
+        sim.until(() -> !pulls(N3).isEmpty(), LIMIT);
+        assertEquals(UNCONFIRMED, status(N3));
+
+        finishTransfer(N3);
+        sim.run(SECOND);
+
+        assertEquals(COMPLETE, status(N3));
+        assertUndisturbed(N3);
+    }
+
+    @Test
+    void hostPauseKeepsTheNodeOutOfTrafficUntilTheTransfer() {
+        n3().muted.add(NodeEffect.PullTable.class);
+        cluster.kill(N3);
+        sim.run(Duration.ofSeconds(3));
+        sim.forget();
+        cluster.healNetwork();
+        n3().frozen = false;
+        sim.until(() -> !pulls(N3).isEmpty(), LIMIT);
+
+        assertEquals(FILLING, status(N3));
+        assertFalse(exports(N3));
+        assertEquals(List.of(), n3().wanted(NodeEffect.Announce.class));
+    }
+
+    @Test
+    void isolatedNodeKeepsForwardingAndFillsWhenThePartitionHeals() {
+        cluster.isolate(N3);
+        sim.run(Duration.ofSeconds(5));
+        assertEquals(UNCONFIRMED, status(N3));
+        assertUndisturbed(N3);
+
+        n3().muted.add(NodeEffect.PullTable.class);
+        cluster.healNetwork();
+        sim.run(SECOND);
+        assertEquals(List.of(), pulls(N3), "its Raft log is still behind");
+        sim.log.reconnect(N3);
+        sim.until(() -> !pulls(N3).isEmpty(), LIMIT);
+
+        assertEquals(FILLING, status(N3));
+    }
+
+    @Test
+    void transferDuringALinkFailureDoesNotCloseTheGap() {
+        linkState("x-p2", "down");
+        sim.run(SECOND);
+        assertEquals(FILLING, status(N3));
+        sim.forget();
+
+        linkState("x-p2", "up");
+        sim.until(() -> status(N3) == COMPLETE, LIMIT);
+
+        assertEquals(1, pulls(N3).size());
+    }
+
+    @Test
+    void afterAllSwitchesRestartEachNodeForwardsAndMergesTheOthers() {
+        sim.nodes().forEach(node -> node.muted.add(NodeEffect.PullTable.class));
+        sim.nodes().forEach(TableCompletenessTest::restartSwitch);
+        sim.run(SECOND);
+        for (NodeId node : ClusterFixture.NODES) {
+            assertEquals(INCOMPLETE, status(node));
+            assertTrue(exports(node));
+            assertFalse(dropsUnknown(node));
+        }
+        sim.forget();
+        sim.node(N1).muted.clear();
+        sim.node(N1)
+                .deliver(new NodeEvent.TableTransferred(
+                        sim.node(N1).state().datapath().table().revision(), 0, false));
+        sim.run(SECOND);
+
+        assertEquals(1, pulls(N1).size(), "from the second peer");
+        assertEquals(COMPLETE, status(N1));
+        assertUndisturbed(N2);
+    }
+
+    @Test
+    void failingTransferTriesTheOtherPeerAndThenGivesUpTheWait() {
+        n3().transfers = pull -> new NodeEvent.TableTransferFailed(pull.number(), "connection refused");
+        restartSwitch(n3());
+        sim.run(Duration.ofSeconds(2));
+        assertEquals(
+                Set.of(N1, N2), Set.of(pulls(N3).get(0).peer(), pulls(N3).get(1).peer()));
+        assertFalse(exports(N3));
+
+        sim.until(() -> exports(N3), LIMIT);
+        assertEquals(INCOMPLETE, status(N3));
+        assertEquals(1, n3().said("forwarding without it").size());
+
+        n3().transfers = pull -> new NodeEvent.TableTransferred(pull.number(), 0, true);
+        sim.until(() -> status(N3) == COMPLETE, Duration.ofSeconds(31));
+    }
+
+    @Test
+    void resultFromBeforeASecondRestartIsIgnored() {
+        n3().muted.add(NodeEffect.PullTable.class);
+        restartSwitch(n3());
+        sim.until(() -> !pulls(N3).isEmpty(), LIMIT);
+
+        restartSwitch(n3());
+        finishTransfer(N3);
+        sim.run(SECOND);
+
+        assertEquals(FILLING, status(N3));
+        assertEquals(2, pulls(N3).size());
+    }
+
+    @Test
+    void deadNodeGetsNoCopiesAndItsTransferWaitsUntilItDoesAgain() {
+        cluster.kill(N3);
+        sim.run(Duration.ofSeconds(11));
+        assertEquals(1, sim.node(N2).report().datapath().table().receivers().size());
+        sim.restartControllers(N2);
+        sim.node(N2).pathAnswers = node -> !node.equals(N3);
+        sim.run(Duration.ofSeconds(4));
+        assertUndisturbed(N2);
+
+        sim.node(N2).ovs.refuses = true;
+        cluster.healNetwork();
+        n3().frozen = false;
+        sim.run(Duration.ofSeconds(2));
+        assertEquals(List.of(), pulls(N3));
+
+        sim.node(N2).ovs.refuses = false;
+        sim.until(() -> status(N3) == COMPLETE, LIMIT);
+        assertEquals(2, sim.node(N2).report().datapath().table().receivers().size());
+    }
+
+    @Test
+    void statusAndGuardsNameTheFillingNode() {
+        n3().muted.add(NodeEffect.PullTable.class);
+        restartSwitch(n3());
+        sim.run(SECOND);
+
+        String gap = "n3 is filling its connection table (its switch stopped or restarted)";
+        assertEquals(
+                "NOT CONVERGED 2/3: " + gap,
+                ClusterViews.of(sim.node(N1).state(), sim.now()).summary());
+        assertEquals(List.of(gap), RemainingNodes.incompleteTables(sim.node(N1).state(), N2, sim.now()));
+        assertEquals(List.of(), RemainingNodes.incompleteTables(sim.node(N1).state(), N3, sim.now()));
+    }
+
+    private static void restartSwitch(NodeDriver node) {
+        node.ovs.flows.clear();
+        node.ovs.groups.clear();
+        node.ovs.meters.clear();
+        node.deliver(new NodeEvent.SwitchLost("connection closed"));
+    }
+
+    private void linkState(String port, String state) {
+        var bridge =
+                new SwitchDatabase.Bridge("br-lb", "netdev", "secure", List.of(), new TreeSet<>(), new TreeMap<>());
+        var ports = new TreeMap<>(Map.of(port, new SwitchDatabase.Port("", Optional.of(3), "", state, "")));
+        n3().deliver(new NodeEvent.DatabaseRead(
+                new SwitchDatabase("3.1.0", Optional.of(bridge), ports, new TreeMap<>())));
+    }
+
+    private void finishTransfer(NodeId node) {
+        sim.node(node)
+                .deliver(new NodeEvent.TableTransferred(pulls(node).getLast().number(), 10, true));
+    }
+
+    private void assertUndisturbed(NodeId node) {
+        assertEquals(List.of(), sim.node(node).wanted(NodeEffect.ChangeSwitch.class));
+        assertEquals(List.of(), sim.node(node).wanted(NodeEffect.Withdraw.class));
+    }
+
+    private NodeDriver n3() {
+        return sim.node(N3);
+    }
+
+    private List<NodeEffect.PullTable> pulls(NodeId node) {
+        return sim.node(node).wanted(NodeEffect.PullTable.class);
+    }
+
+    private TableStatus status(NodeId node) {
+        return sim.node(node).report().datapath().table().status();
+    }
+
+    private boolean exports(NodeId node) {
+        return sim.node(node).state().announcement().exportsRoutes();
+    }
+
+    private boolean dropsUnknown(NodeId node) {
+        return has(sim.node(node).ovs.flows.values(), Cookie.Kind.FILLING);
+    }
+
+    private static boolean has(Collection<Flow> flows, Cookie.Kind kind) {
+        return flows.stream().anyMatch(flow -> Cookie.isKind(flow.cookie(), kind));
+    }
+}

@@ -1,0 +1,109 @@
+package io.quorumlb.node.peer;
+
+import io.grpc.Context;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.quorumlb.node.core.install.state.TableState;
+import io.quorumlb.node.wire.ConnectionCodec;
+import io.quorumlb.ovs.connection.ConnectionEntry;
+import io.quorumlb.ovs.install.ConnectionTable;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.install.TableMerge;
+import io.quorumlb.proto.v1.ListConnectionsResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Streams this node's connection table to a peer. It reads the next part only when the peer has taken the previous one,
+ * and leaves the switch at least half of the time. Thread-safe.
+ */
+public final class TableSender implements Consumer<ServerCallStreamObserver<ListConnectionsResponse>> {
+    /** About 50 kB. */
+    static final int ENTRIES_PER_MESSAGE = 1000;
+
+    /** Each transfer holds a part of the table in memory. */
+    private static final int TRANSFERS_MAX = 2;
+
+    private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration POLL = Duration.ofMillis(5);
+
+    private final Semaphore transfers = new Semaphore(TRANSFERS_MAX, true);
+    private final ConnectionTable table;
+    private final Supplier<TableState> state;
+
+    /**
+     * Creates the sender.
+     *
+     * @param state supplies the core's current knowledge of the table
+     */
+    public TableSender(ConnectionTable table, Supplier<TableState> state) {
+        this.table = table;
+        this.state = state;
+    }
+
+    /** Sends the table on the calling thread. Throws StatusRuntimeException if it cannot. */
+    @Override
+    public void accept(ServerCallStreamObserver<ListConnectionsResponse> response) {
+        try {
+            if (!transfers.tryAcquire(QUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw Status.RESOURCE_EXHAUSTED
+                        .withDescription("%d other transfers are in progress".formatted(TRANSFERS_MAX))
+                        .asRuntimeException();
+            }
+            try {
+                sendParts(response);
+            } finally {
+                transfers.release();
+            }
+        } catch (DatapathException e) {
+            throw Status.UNAVAILABLE.withDescription(e.getMessage()).asRuntimeException();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw Status.UNAVAILABLE.withDescription("the node is stopping").asRuntimeException();
+        }
+    }
+
+    private void sendParts(ServerCallStreamObserver<ListConnectionsResponse> response)
+            throws DatapathException, InterruptedException {
+        TableState before = state.get();
+        int parts = table.parts();
+        for (int part = 0; part < parts; part++) {
+            long start = System.nanoTime();
+            List<ConnectionEntry> entries = TableMerge.established(table, part);
+            long end = System.nanoTime();
+            // An empty part gets a message too, which shows the peer that the transfer progresses.
+            for (int first = 0; first == 0 || first < entries.size(); first += ENTRIES_PER_MESSAGE) {
+                awaitReady(response);
+                var message = ListConnectionsResponse.newBuilder();
+                entries.subList(first, Math.min(entries.size(), first + ENTRIES_PER_MESSAGE))
+                        .forEach(entry -> message.addConnections(ConnectionCodec.toWire(entry)));
+                response.onNext(message.build());
+            }
+            if (part + 1 < parts) {
+                TimeUnit.NANOSECONDS.sleep((end - start) - (System.nanoTime() - end));
+            }
+        }
+        response.onNext(ListConnectionsResponse.newBuilder()
+                .setComplete(state.get().isCompleteSince(before))
+                .build());
+        response.onCompleted();
+    }
+
+    /** Polls, because gRPC runs a call's handlers only after this thread has returned. */
+    private static void awaitReady(ServerCallStreamObserver<?> response) throws InterruptedException {
+        long deadline = System.nanoTime() + STALL_TIMEOUT.toNanos();
+        while (!response.isReady()) {
+            if (Context.current().isCancelled() || System.nanoTime() - deadline > 0) {
+                throw Status.CANCELLED
+                        .withDescription("the receiver has stopped reading")
+                        .asRuntimeException();
+            }
+            Thread.sleep(POLL);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.node.core.install.state.TableState;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.ovs.connection.ConnectionEntry;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.install.TableMerge;
+import java.util.List;
+
+/** One transfer of a peer's connection table. Time passes between reading each part and writing it. */
+final class SimTableTransfer {
+    private final World world;
+    private final SimNode node;
+    private final SimNode peer;
+    private final SeededRandom dice;
+    private final NodeEffect.PullTable pull;
+    private final int life;
+    private final int peerLife;
+    private final TableState peerTable;
+    private final TableMerge merge;
+    private long entries;
+
+    @FunctionalInterface
+    private interface Work {
+        void run() throws DatapathException;
+    }
+
+    SimTableTransfer(World world, SimNode node, SeededRandom dice, NodeEffect.PullTable pull) {
+        this.world = world;
+        this.node = node;
+        this.peer = world.node(pull.peer());
+        this.dice = dice;
+        this.pull = pull;
+        this.life = node.life();
+        this.peerLife = peer.life();
+        this.peerTable = peer.state().datapath().table();
+        this.merge = new TableMerge(node.ovs.connections(), pull.replication().tag());
+    }
+
+    void start() {
+        later(() -> {
+            if (pull.peerComplete()) {
+                merge.distrustCarriedEntries();
+            }
+            transfer(0);
+        });
+    }
+
+    private void transfer(int part) throws DatapathException {
+        if (part == peer.ovs.connections().parts()) {
+            boolean complete = peer.state().datapath().table().isCompleteSince(peerTable);
+            node.deliver(life, new NodeEvent.TableTransferred(pull.number(), entries, complete));
+            return;
+        }
+        List<ConnectionEntry> read = TableMerge.established(peer.ovs.connections(), part);
+        entries += read.size();
+        later(() -> {
+            merge.write(read);
+            transfer(part + 1);
+        });
+    }
+
+    private void later(Work work) {
+        world.scheduler.after(dice.millis(1, 20), () -> {
+            if (node.life() != life || !node.running()) {
+                return;
+            }
+            if (!isPossible()) {
+                node.deliver(life, new NodeEvent.TableTransferFailed(pull.number(), "the transfer was interrupted"));
+                return;
+            }
+            try {
+                work.run();
+            } catch (DatapathException e) {
+                node.deliver(life, new NodeEvent.TableTransferFailed(pull.number(), e.getMessage()));
+            }
+        });
+    }
+
+    private boolean isPossible() {
+        return node.acting()
+                && peer.acting()
+                && peer.life() == peerLife
+                && node.ovs.forwards()
+                && peer.ovs.forwards()
+                && !world.gossip.cut(node.id, peer.id)
+                && !world.gossip.cut(peer.id, node.id);
+    }
+}
