@@ -242,6 +242,25 @@ class TableCompletenessTest {
     }
 
     @Test
+    void lastNodeKeepsItsRoutesThroughASwitchRestartAndAPause() {
+        cluster.kill(N1);
+        cluster.kill(N2);
+        sim.log.loseLeader();
+        sim.run(Duration.ofSeconds(4));
+        restartSwitch(n3());
+        sim.run(Duration.ofSeconds(4));
+        assertTrue(exports(N3));
+        sim.forget();
+
+        n3().frozen = true;
+        sim.run(Duration.ofSeconds(2));
+        n3().frozen = false;
+        sim.run(Duration.ofSeconds(4));
+
+        assertUndisturbed(N3);
+    }
+
+    @Test
     void transferDuringALinkFailureDoesNotCloseTheGap() {
         linkState("x-p2", "down");
         sim.run(SECOND);

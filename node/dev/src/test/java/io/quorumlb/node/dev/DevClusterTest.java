@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.node.api.NodeJsProgram;
 import io.quorumlb.node.cli.DevMode;
+import io.quorumlb.proto.v1.ConnectionTableState;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.CreateMemberRequest;
@@ -26,6 +27,7 @@ import io.quorumlb.proto.v1.FailRequest;
 import io.quorumlb.proto.v1.Fault;
 import io.quorumlb.proto.v1.FaultKind;
 import io.quorumlb.proto.v1.GetClusterStatusRequest;
+import io.quorumlb.proto.v1.GetNodeStatusRequest;
 import io.quorumlb.proto.v1.HealRequest;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ListMembersRequest;
@@ -45,6 +47,8 @@ import io.quorumlb.proto.v1.WaitForGenerationRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -327,6 +331,31 @@ class DevClusterTest {
             return vip.getState() == VipState.VIP_STATE_ANSWERED
                     && !vip.getOwner().equals(owner);
         });
+    }
+
+    /** Pool wiki uses source NAT, so its connections are always tracked. */
+    @Test
+    void rebootedNodeFetchesTheConnectionTableFromAPeer() throws IOException {
+        fail(1, FaultKind.FAULT_KIND_NODE, "n3");
+        cluster.faults().forEach(cluster::heal);
+
+        var own = GetNodeStatusRequest.newBuilder().setNode("n3").build();
+        eventually(
+                "its table is complete",
+                () -> at(3, (api, _) -> api.getNodeStatus(own))
+                                .getStatus()
+                                .getReport()
+                                .getDatapath()
+                                .getConnectionTable()
+                                .getState()
+                        == ConnectionTableState.CONNECTION_TABLE_STATE_COMPLETE);
+
+        try (var page = URI.create("http://127.0.0.1:%d/metrics".formatted(ports.http(3)))
+                .toURL()
+                .openStream()) {
+            String metrics = new String(page.readAllBytes(), StandardCharsets.UTF_8);
+            assertTrue(metrics.contains("quorumlb_events_total{code=\"connection-table-transferred\""), metrics);
+        }
     }
 
     private Vip wikiVip(int node) {

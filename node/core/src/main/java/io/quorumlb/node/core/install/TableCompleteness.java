@@ -1,9 +1,11 @@
 package io.quorumlb.node.core.install;
 
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.forwarding.TrackedTraffic;
 import io.quorumlb.node.core.install.state.TableGap;
 import io.quorumlb.node.core.install.state.TableGap.Kind;
 import io.quorumlb.node.core.install.state.TableState;
+import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.report.state.TableReport;
 import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
@@ -25,9 +27,19 @@ public final class TableCompleteness {
     public static void tick(StepContext step) {
         TableGaps.detect(step);
         if (step.datapath.table().assessed()) {
+            updateTracked(step);
             DeadReceivers.tick(step);
             TableTransfers.tick(step);
             publish(step, status(step));
+        }
+    }
+
+    private static void updateTracked(StepContext step) {
+        TableState table = step.datapath.table();
+        var inputs = DecisionInputs.of(step.log.cluster());
+        if (table.gap().isPresent() && !inputs.isSameAs(table.trackedInputs())) {
+            step.datapath = step.datapath.withTable(
+                    table.withTracked(TrackedTraffic.exists(step.log.cluster())).withTrackedInputs(inputs));
         }
     }
 

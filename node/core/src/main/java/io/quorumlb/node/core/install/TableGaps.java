@@ -3,7 +3,6 @@ package io.quorumlb.node.core.install;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.forwarding.ReplicationPaths;
-import io.quorumlb.node.core.forwarding.TrackedTraffic;
 import io.quorumlb.node.core.install.state.TableGap;
 import io.quorumlb.node.core.install.state.TableGap.Kind;
 import io.quorumlb.node.core.install.state.TableState;
@@ -25,7 +24,7 @@ final class TableGaps {
     private record Cause(Kind kind, String reason) {}
 
     static void detect(StepContext step) {
-        observe(step);
+        checkFlows(step);
         TableState table = step.datapath.table();
         long losses = step.datapath.outage().losses();
         if (losses != table.switchLosses()) {
@@ -54,19 +53,15 @@ final class TableGaps {
         open(step, Kind.POSSIBLE, "it was paused");
     }
 
-    private static void observe(StepContext step) {
+    private static void checkFlows(StepContext step) {
         TableState table = step.datapath.table();
-        var inputs = DecisionInputs.of(step.log.cluster(), step.datapath.snapshot());
-        if (inputs.isSameAs(table.inputs())) {
+        var inputs = DecisionInputs.of(step.datapath.snapshot());
+        if (inputs.isSameAs(table.receivingInputs())) {
             return;
         }
         boolean receiving =
                 step.datapath.snapshot().filter(ReadBack::receivesCopies).isPresent();
-        step.datapath = step.datapath.withTable(table.with()
-                .receiving(receiving)
-                .tracked(TrackedTraffic.exists(step.log.cluster()))
-                .inputs(inputs)
-                .build());
+        step.datapath = step.datapath.withTable(table.withReceiving(receiving).withReceivingInputs(inputs));
         if (table.receiving() && !receiving) {
             open(step, Kind.CERTAIN, "its switch lost its flows");
         }

@@ -52,9 +52,12 @@ final class TablePeers {
         return present < step.settings.majority() && !mayBeMore();
     }
 
-    /** Returns true if a peer forwards with a table that is not known to lack entries. */
+    /**
+     * Returns true if a peer forwards with a table that is not known to lack entries. A peer that has not been heard
+     * yet counts only after a read barrier, which proves that other nodes run.
+     */
     boolean canTakeTraffic() {
-        return mayBeMore()
+        return (mayBeMore() && step.log.caughtUp())
                 || reports.entrySet().stream()
                         .anyMatch(peer -> step.log.cluster().nodes().isForwarding(peer.getKey())
                                 && peer.getValue().announced()

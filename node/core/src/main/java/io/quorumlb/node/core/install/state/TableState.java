@@ -19,8 +19,9 @@ import java.util.TreeSet;
  * @param switchLosses the last {@link SwitchOutage#losses} that was taken into account
  * @param unconfirmedRevision the last handover revision that went ahead without this node and was taken into account
  * @param receiving true if the last flow dump had the flows that receive copies
- * @param tracked true if the committed state lets the switches track connections
- * @param inputs the inputs of the two previous fields
+ * @param receivingInputs that flow dump
+ * @param tracked true if the committed state lets the switches track connections; up to date only during a gap
+ * @param trackedInputs that state
  * @param deadReceivers the nodes that get no copies
  * @param report the status that follows from the others
  */
@@ -32,13 +33,24 @@ public record TableState(
         long switchLosses,
         long unconfirmedRevision,
         boolean receiving,
+        DecisionInputs receivingInputs,
         boolean tracked,
-        DecisionInputs inputs,
+        DecisionInputs trackedInputs,
         SortedSet<NodeId> deadReceivers,
         TableReport report)
         implements TableStateBuilder.With {
     static final TableState INITIAL = new TableState(
-            false, Optional.empty(), 0, 0, 0, false, false, DecisionInputs.NOTHING, new TreeSet<>(), TableReport.NONE);
+            false,
+            Optional.empty(),
+            0,
+            0,
+            0,
+            false,
+            DecisionInputs.NOTHING,
+            false,
+            DecisionInputs.NOTHING,
+            new TreeSet<>(),
+            TableReport.NONE);
 
     public TableState {
         deadReceivers = Collections.unmodifiableSortedSet(deadReceivers);
