@@ -1,15 +1,26 @@
-"""TCP and UDP echo server: echo.py PORT ADDRESS..."""
+"""TCP and UDP echo server: echo.py PORT ADDRESS...
+
+The requests "fin" and "rst" make it close the connection first. Each line on stdin makes it send "push" on all
+connections.
+"""
+import contextlib
 import socket
+import struct
 import sys
 import threading
 
+connections = set()
+
 
 def answer(connection):
-    try:
-        while data := connection.recv(100):
+    connections.add(connection)
+    with contextlib.suppress(OSError):
+        while (data := connection.recv(100)) not in (b"", b"fin"):
+            if data == b"rst":
+                connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+                break
             connection.sendall(data)
-    except OSError:
-        pass
+    connections.discard(connection)
     connection.close()
 
 
@@ -33,4 +44,7 @@ for address in sys.argv[2:]:
     sock.bind((address, port))
     threading.Thread(target=datagrams, args=(sock,), daemon=True).start()
 print("ready", flush=True)
-sys.stdin.read()
+for _ in sys.stdin:
+    for connection in list(connections):
+        with contextlib.suppress(OSError):
+            connection.sendall(b"push")

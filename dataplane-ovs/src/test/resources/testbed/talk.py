@@ -5,8 +5,12 @@ open tcp|udp VIP COUNT [FIRST-PORT]   connects and talks
 talk VIP                              all open ones to the VIP talk
 refused tcp|udp VIP PORT              nobody listens there, and the client is told
 close VIP fin|rst                     ends them
+hangup VIP fin|rst                    has the member end them
+listen VIP                            each receives "push" without sending first
+unreachable VIP                       sends an ICMP error about a packet from the VIP on each
 """
 import collections
+import contextlib
 import socket
 import struct
 import sys
@@ -56,6 +60,38 @@ def refused(transport, vip, port):
         raise OSError("not refused")
 
 
+def listen(sock):
+    if sock.recv(100) != b"push":
+        raise OSError("no push")
+
+
+def hang_up(sock, how):
+    with sock, contextlib.suppress(ConnectionResetError):
+        sock.sendall(how.encode())
+        if sock.recv(100):
+            raise OSError("still open")
+
+
+def checksum(data):
+    return struct.pack("!H", -sum(struct.unpack(f"!{len(data) // 2}H", data)) % 0xFFFF)
+
+
+def unreachable(sock):
+    (client, client_port), (vip, port) = sock.getsockname()[:2], sock.getpeername()[:2]
+    addresses = socket.inet_pton(sock.family, vip) + socket.inet_pton(sock.family, client)
+    protocol = socket.IPPROTO_TCP if sock.type == socket.SOCK_STREAM else socket.IPPROTO_UDP
+    ports = struct.pack("!HH", port, client_port) + bytes(16)
+    if sock.family == socket.AF_INET:
+        header = struct.pack("!BBHIBB", 0x45, 0, 40, 0, 64, protocol)
+        body = bytes(4) + header + checksum(header + addresses) + addresses + ports
+        icmp, error = socket.IPPROTO_ICMP, b"\3\1" + checksum(b"\3\1" + body) + body
+    else:
+        header = struct.pack("!IHBB", 6 << 28, len(ports), protocol, 64)
+        icmp, error = socket.IPPROTO_ICMPV6, b"\1\3" + bytes(6) + header + addresses + ports
+    with socket.socket(sock.family, socket.SOCK_RAW, icmp) as raw:
+        raw.sendto(error, (vip, 0))
+
+
 for line in sys.stdin:
     order, *words = line.split()
     if order == "open":
@@ -68,6 +104,11 @@ for line in sys.stdin:
         bad = failed(lambda: refused(words[0], words[1], int(words[2])))
     elif order == "talk":
         bad = sum(failed(lambda sock=sock: talk(sock)) for sock in kept[words[0]])
+    elif order in ("listen", "unreachable"):
+        action = listen if order == "listen" else unreachable
+        bad = sum(failed(lambda sock=sock: action(sock)) for sock in kept[words[0]])
+    elif order == "hangup":
+        bad = sum(failed(lambda sock=sock: hang_up(sock, words[1])) for sock in kept.pop(words[0], []))
     else:
         bad = 0
         for sock in kept.pop(words[0], []):

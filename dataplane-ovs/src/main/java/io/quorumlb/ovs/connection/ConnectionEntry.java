@@ -69,6 +69,11 @@ public record ConnectionEntry(
 
     /** Returns the part that holds the entry in a table of this many parts, a power of two. */
     public int part(int parts) {
+        return part(clientPort, parts);
+    }
+
+    /** Returns the part that holds the entries with a client port. */
+    public static int part(int clientPort, int parts) {
         return (clientPort >>> 1) & (parts - 1);
     }
 

@@ -9,7 +9,9 @@ public enum CopyKind {
     /** The connection was established when a controller read it. The copy never replaces newer knowledge. */
     RESTORE(3),
     /** The sender has recorded a member for a client. The copy replaces the client entry and restarts its timeout. */
-    CLIENT(4);
+    CLIENT(4),
+    /** A client has sent a SYN to a shared member port. The copy only tells which listener the reply belongs to. */
+    SYN(5);
 
     private final int code;
 

@@ -11,6 +11,7 @@ import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.packet.IcmpError;
+import io.quorumlb.ovs.pipeline.ErrorMemberFlows;
 import io.quorumlb.ovs.pipeline.PacketPath;
 import io.quorumlb.ovs.pipeline.ReplySource;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
@@ -18,6 +19,7 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -85,18 +87,34 @@ final class IcmpErrorForwarder {
     }
 
     /**
-     * Returns frames for the members that may have sent the quoted packet: the slot's owner and, during a handover, its
-     * previous owner. A member ignores errors about connections that it does not have. Empty if no member can have sent
-     * the packet.
+     * Returns frames for the members that may have sent the quoted packet: the slot's owner and, during a handover, the
+     * previous owner. A member ignores errors about connections that it does not have.
      */
     private static List<OutgoingFrame> toMembers(byte[] frame, SwitchIntent intent) {
         return IcmpError.parse(frame).stream()
-                .flatMap(error -> {
-                    // The path of the client's packets.
-                    PacketPath path = PacketPath.predicted(intent, clientTuple(error));
-                    return members(intent, path)
-                            .flatMap(member -> frameForMember(intent, path, member, error).stream());
-                })
+                .flatMap(error -> toMembers(error, PacketPath.candidates(intent, clientTuple(error)), intent))
+                .toList();
+    }
+
+    /**
+     * Returns the packet-out that looks an error up in the connection table, which may know another member than the
+     * slot tables. The switch returns it for {@link #toRecordedMember}.
+     */
+    static Optional<OutgoingFrame> lookUp(byte[] frame, SwitchIntent intent) {
+        return IcmpError.parse(frame)
+                .filter(error -> intent.replication().isPresent()
+                        && (error.protocol() == Tuple.TCP || error.protocol() == Tuple.UDP)
+                        && listener(intent, error).isPresent())
+                .map(error -> new OutgoingFrame(frame, ErrorMemberFlows.lookUp(intent, error.receiverPort())));
+    }
+
+    /** Returns the frame for the member that an error's entry names, unless {@link #forward} has covered it. */
+    static List<OutgoingFrame> toRecordedMember(byte[] frame, int member, SwitchIntent intent) {
+        return IcmpError.parse(frame)
+                .filter(error ->
+                        !PacketPath.candidates(intent, clientTuple(error)).contains(member))
+                .stream()
+                .flatMap(error -> toMembers(error, List.of(member), intent))
                 .toList();
     }
 
@@ -110,36 +128,34 @@ final class IcmpErrorForwarder {
                 ports ? error.senderPort() : 0);
     }
 
-    private static Stream<ServedMember> members(SwitchIntent intent, PacketPath path) {
-        // With source NAT the switch translates the errors of known connections, and the others concern no member.
-        return intent.pool(path.pool().orElse(0)).stream()
-                .filter(pool -> pool.forwarding() != Forwarding.SOURCE_NAT)
-                .flatMap(pool -> pool.members().stream().filter(member -> hasSlot(pool, member.id(), path)));
+    /** Returns the listener of the client's packets. Source NAT has its own way to the member. */
+    private static Optional<ServedListener> listener(SwitchIntent intent, IcmpError error) {
+        OptionalInt id = PacketPath.predicted(intent, clientTuple(error)).listener();
+        return intent.listeners().stream()
+                .filter(listener -> id.equals(OptionalInt.of(listener.id())))
+                .filter(listener -> intent.forwardingOf(listener) != Forwarding.SOURCE_NAT)
+                .findFirst();
     }
 
-    private static boolean hasSlot(ServedPool pool, int member, PacketPath path) {
-        if (path.slot().isEmpty() || path.failsOpen()) {
-            return path.member().equals(OptionalInt.of(member));
-        }
-        int slot = path.slot().getAsInt();
-        return pool.table().owner(slot) == member
-                || pool.handover()
-                        .filter(handover -> handover.previousOwner(slot) == member)
-                        .isPresent();
+    private static Stream<OutgoingFrame> toMembers(IcmpError error, Collection<Integer> members, SwitchIntent intent) {
+        return listener(intent, error).stream()
+                .flatMap(listener -> intent.pools().stream()
+                        .filter(pool -> listener.reaches(pool.id()))
+                        .flatMap(pool -> pool.members().stream()
+                                .filter(member -> members.contains(member.id()))
+                                .flatMap(member -> frameForMember(intent, listener, pool, member, error).stream())));
     }
 
     private static Optional<OutgoingFrame> frameForMember(
-            SwitchIntent intent, PacketPath path, ServedMember member, IcmpError error) {
+            SwitchIntent intent, ServedListener listener, ServedPool pool, ServedMember member, IcmpError error) {
         SegmentPort segment = intent.segments().get(member.segment());
         if (segment == null) {
             return Optional.empty();
         }
         // The member of a direct pool sent the quoted packet from the VIP.
-        boolean direct = intent.pool(path.pool().orElse(0))
-                .filter(pool -> pool.forwarding() == Forwarding.DIRECT)
-                .isPresent();
+        boolean direct = pool.forwarding() == Forwarding.DIRECT;
         IpAddress sender = direct ? error.sender() : member.address();
-        int senderPort = direct ? error.senderPort() : memberPort(intent, path, member, error);
+        int senderPort = direct ? error.senderPort() : memberPort(listener, member, error);
         return member.mac()
                 .flatMap(mac -> error.toSender(segment.port().mac(), mac, sender, senderPort))
                 .map(frame -> new OutgoingFrame(
@@ -147,14 +163,10 @@ final class IcmpErrorForwarder {
     }
 
     /** Returns the port that the member serves the listener on. */
-    private static int memberPort(SwitchIntent intent, PacketPath path, ServedMember member, IcmpError error) {
-        return intent.listeners().stream()
-                .filter(listener -> path.listener().equals(OptionalInt.of(listener.id())))
-                .map(ServedListener::traffic)
-                .filter(traffic ->
-                        traffic instanceof Traffic.Ports(var _, PortRange(int first, int last), var _) && first == last)
-                .map(traffic -> ((Traffic.Ports) traffic).memberPort().orElse(member.port()))
-                .findFirst()
-                .orElse(error.senderPort());
+    private static int memberPort(ServedListener listener, ServedMember member, IcmpError error) {
+        return listener.traffic() instanceof Traffic.Ports(var _, PortRange(int first, int last), var memberPort)
+                        && first == last
+                ? memberPort.orElse(member.port())
+                : error.senderPort();
     }
 }

@@ -7,11 +7,13 @@ import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.openflow.PacketInResponse;
 import io.quorumlb.ovs.packet.RejectResponder;
 import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.ErrorMemberFlows;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Handles packet-ins: rejects clients, forwards ICMP errors, responds to neighbour solicitations and releases source NAT
@@ -41,7 +43,15 @@ final class PacketInHandler {
                     .map(installed -> IcmpErrorForwarder.forward(packet.port(), packet.frame(), installed))
                     .orElse(List.of());
             errorsForwarded.add(forwarded.isEmpty() ? 0 : 1);
-            return forwarded;
+            Optional<OutgoingFrame> lookUp =
+                    intent.get().flatMap(installed -> IcmpErrorForwarder.lookUp(packet.frame(), installed));
+            return Stream.concat(forwarded.stream(), lookUp.stream()).toList();
+        }
+        if (Cookie.isKind(cookie, Cookie.Kind.ERROR_MEMBER)) {
+            int member = (int) packet.register(ErrorMemberFlows.MEMBER);
+            return intent.get()
+                    .map(installed -> IcmpErrorForwarder.toRecordedMember(packet.frame(), member, installed))
+                    .orElse(List.of());
         }
         if (Cookie.isKind(cookie, Cookie.Kind.RELEASE)) {
             return SourceNatResponder.release(packet, zones);

@@ -61,9 +61,10 @@ final class ConnectionDecisionFlows {
         table.addPrevious(60, FLAGS.on(UDP | LEARNING).match(), establish());
         table.add(50, FLAGS.on(UDP).match(), establish());
         table.addPrevious(10, Match.of());
+        SharedPortTrackingFlows.addShared(table, flows);
     }
 
-    private static Action[] establish() {
+    static Action[] establish() {
         return new Action[] {FLAGS.on(ESTABLISHED | CARRIED).set(), write(ESTABLISH, CopyKind.OPEN)};
     }
 
@@ -90,7 +91,7 @@ final class ConnectionDecisionFlows {
     }
 
     /** Adds two flows that choose the previous owner if there is one. */
-    private void addPrevious(int priority, Match match, Action... more) {
+    void addPrevious(int priority, Match match, Action... more) {
         add(priority + 1, match.with(PREVIOUS, 0), more);
         add(
                 priority,
@@ -99,7 +100,7 @@ final class ConnectionDecisionFlows {
                         .toArray(Action[]::new));
     }
 
-    private void add(int priority, Match match, Action... actions) {
+    void add(int priority, Match match, Action... actions) {
         Instruction next = Pipeline.goTo(PipelineTable.COMPARISON);
         flows.add(
                 PipelineTable.DECISION,

@@ -71,9 +71,10 @@ final class ConnectionLookupFlows {
                 Pipeline.goTo(PipelineTable.LOOKUP));
         // A UDP entry needs no epoch, because it expires soon after its last packet.
         accept(FLAGS.on(UDP).match().with(Field.CT_LABEL, label, POOL_BITS), cookie, flows);
-        if (epoch != 0) {
-            accept(FLAGS.off(UDP).match().with(Field.CT_LABEL, label, POOL_BITS | DETAIL_BITS), cookie, flows);
-        }
+        Match tcp = epoch != 0
+                ? FLAGS.off(UDP).match()
+                : FLAGS.off(UDP).on(ConnectionState.SHARED_PORT).in(SlotSets.ofPool(poolId));
+        accept(tcp.with(Field.CT_LABEL, label, POOL_BITS | DETAIL_BITS), cookie, flows);
     }
 
     private static void accept(Match entries, long cookie, FlowList flows) {

@@ -59,6 +59,12 @@ final class ConnectionState {
     /** The packet has no entry, and conntrack could create an established one from it. */
     static final long ADOPTABLE = 1 << 12;
 
+    /** The listener shares a member port, so all its connections need an entry. */
+    static final long SHARED_PORT = 1 << 19;
+
+    /** The received copy repeats an earlier state of its connection. */
+    static final long REPEATED = 1 << 20;
+
     static final long ESTABLISHED = Integer.toUnsignedLong(ConnectionEntry.ESTABLISHED);
     static final long CLOSED = ConnectionEntry.CLOSED;
     static final long CARRIED = ConnectionEntry.CARRIED;

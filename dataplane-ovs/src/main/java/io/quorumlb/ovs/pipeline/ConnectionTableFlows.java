@@ -20,16 +20,19 @@ final class ConnectionTableFlows {
             ConnectionLookupFlows.addShared(intent, flows);
             ConnectionDecisionFlows.addShared(intent, replication, flows);
             DiversionFlows.addShared(flows);
+            ErrorMemberFlows.addShared(flows);
             ConnectionWriteFlows.addShared(intent, flows);
             CopyFlows.addShared(intent, replication, flows);
             AffinityFlows.addShared(intent, replication, flows);
         });
     }
 
-    /** Adds a pool's flows while it is in a handover, or a listener tracks its UDP flows at all times. */
+    /** Adds a pool's flows while it is in a handover, has a shared member port, or tracks UDP flows at all times. */
     static void addPool(ServedPool pool, List<ServedListener> listeners, FlowList flows) {
         pool.slotTracking()
-                .filter(tracking -> tracking.epoch() != 0 || listeners.stream().anyMatch(ServedListener::remembered))
+                .filter(tracking -> tracking.epoch() != 0
+                        || SharedPorts.exist(pool, listeners)
+                        || listeners.stream().anyMatch(ServedListener::remembered))
                 .ifPresent(tracking -> {
                     ConnectionLookupFlows.addPool(pool.id(), tracking.epoch(), flows);
                     DiversionFlows.addPool(pool, tracking, flows);

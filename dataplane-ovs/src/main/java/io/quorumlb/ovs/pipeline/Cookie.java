@@ -118,6 +118,10 @@ public final class Cookie {
         FILLING(0x3a),
         /** A slot that exists only in a handover: it has no owner, or lies beyond the pool's slot count. */
         HANDOVER_SLOT(0x3b),
+        /** Writes or looks up the reply entries of a shared member port. */
+        SHARED_PORT(0x48),
+        /** An ICMP error that the controller has had looked up in the connection table. */
+        ERROR_MEMBER(0x49),
         /** Looks up, records or copies a client's member. */
         AFFINITY(0x4c),
         /** A client entry, which the switch has learned. */

@@ -146,12 +146,18 @@ final class CopyFlows {
 
         Match close = ConnectionState.is(CopyKind.CLOSE).match();
         ignore(110, close.with(Field.CT_MARK, 0), flows);
+        Action repeated = FLAGS.on(ConnectionState.REPEATED).set();
+        apply(
+                105,
+                close.with(Field.CT_MARK, CLOSED, CLOSED),
+                List.of(established.on(CLOSED).set(), repeated, write(CLOSE)),
+                flows);
         apply(100, close, List.of(established.on(CLOSED).set(), write(CLOSE)), flows);
 
         Match restore = ConnectionState.is(CopyKind.RESTORE).match();
         ignore(120, restore.with(Field.CT_MARK, CLOSED, CLOSED), flows);
         List<Action> keep = new ArrayList<>(ConnectionState.loadEntry());
-        keep.addAll(List.of(FLAGS.off(CARRIED).set(), write(ESTABLISH)));
+        keep.addAll(List.of(FLAGS.off(CARRIED).set(), repeated, write(ESTABLISH)));
         apply(110, restore.with(Field.CT_MARK, CARRIED, CARRIED), keep, flows);
         int counted = Long.numberOfTrailingZeros(COUNTED);
         apply(
@@ -160,6 +166,7 @@ final class CopyFlows {
                 List.of(
                         established.set(),
                         new Action.Move(Field.CT_MARK, counted, FLAGS.register(), counted, 1),
+                        repeated,
                         write(ESTABLISH)),
                 flows);
     }

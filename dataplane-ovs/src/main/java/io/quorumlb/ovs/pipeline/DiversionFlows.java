@@ -28,6 +28,7 @@ import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -87,6 +88,13 @@ final class DiversionFlows {
                     FLAGS.on(DIVERTED).in(SlotSets.ofPool(pool.id())),
                     Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0),
                     forward());
+        } else {
+            // The entry is left from before a handover.
+            RegisterFlags stale = FLAGS.on(DIVERTED | ConnectionState.SHARED_PORT);
+            for (RegisterFlags unremembered :
+                    List.of(stale.off(UDP), stale.on(UDP).off(ConnectionState.REMEMBER))) {
+                flows.add(PipelineTable.DIVERSION, 140, unremembered.in(SlotSets.ofPool(pool.id())), cookie, release());
+            }
         }
     }
 

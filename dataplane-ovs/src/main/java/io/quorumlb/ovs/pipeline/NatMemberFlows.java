@@ -112,8 +112,10 @@ final class NatMemberFlows {
 
     private void addRequest(Match match, Action... actions) {
         List<Action> all = new ArrayList<>(List.of(actions));
-        boolean first = shared.rank(listener) == 0;
-        if (!first) {
+        boolean stateless = shared.replicated() ? shared.alone(listener) : shared.rank(listener) == 0;
+        if (!stateless && shared.replicated()) {
+            ReplyEntryFlows.add(listener, poolId, member.id(), match, all, shared.others(listener), flows);
+        } else if (!stateless) {
             all.addAll(SharedPortRequestFlows.prepare());
             sharedPortFlows().addRequests();
         }
@@ -123,7 +125,7 @@ final class NatMemberFlows {
                 match.with(Field.REG3, listener.id()).with(Field.REG2, member.id()),
                 Cookie.of(Cookie.Kind.MEMBER, poolId, member.id()),
                 new Instruction.ApplyActions(all),
-                Pipeline.goTo(first ? PipelineTable.TTL : PipelineTable.ASKED_VIP));
+                Pipeline.goTo(stateless ? PipelineTable.TTL : PipelineTable.ASKED_VIP));
     }
 
     private SharedPortRequestFlows sharedPortFlows() {
@@ -139,15 +141,28 @@ final class NatMemberFlows {
         Match ofMember = Headers.from(match, member.address());
         Match replies = ofMember.with(Field.IN_PORT, port.number());
         if (shared.alone(listener)) {
-            flows.add(
-                    PipelineTable.UN_DNAT,
-                    priority,
-                    replies,
-                    Cookie.of(Cookie.Kind.UN_DNAT, poolId, member.id()),
-                    Instruction.ApplyActions.of(actions),
-                    Pipeline.goTo(PipelineTable.RETURN_EGRESS));
-            return;
+            addTranslation(PipelineTable.UN_DNAT, priority, replies, actions);
+        } else if (!shared.replicated()) {
+            addLevelOneReply(priority, ofMember, replies, actions);
+        } else if (shared.rank(listener) == 0) {
+            ReplyListenerFlows.addLookup(poolId, member.id(), priority, replies, zones, flows);
+            addTranslation(PipelineTable.ANSWERING_VIP, 10, replies, actions);
+        } else {
+            addTranslation(PipelineTable.ANSWERING_VIP, 100, replies.with(Field.REG3, listener.id()), actions);
         }
+    }
+
+    private void addTranslation(PipelineTable table, int priority, Match replies, Action... actions) {
+        flows.add(
+                table,
+                priority,
+                replies,
+                Cookie.of(Cookie.Kind.UN_DNAT, poolId, member.id()),
+                Instruction.ApplyActions.of(actions),
+                Pipeline.goTo(PipelineTable.RETURN_EGRESS));
+    }
+
+    private void addLevelOneReply(int priority, Match ofMember, Match replies, Action... actions) {
         var replyFlows = new SharedPortReplyFlows(transport(), poolId, member.id(), zones, flows);
         if (shared.rank(listener) == 0) {
             replyFlows.addFirst(priority, replies, actions);

@@ -4,13 +4,14 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.hash.Tuple;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedSet;
 
 /**
  * The path of a client's packet through a switch, up to the point where it leaves or is dropped.
  *
  * @param listener the matching listener
  * @param slotSet the slot set: a pool ID, or the number of a pool's fail-open set
- * @param slot the packet's slot
+ * @param slot the packet's slot, of the larger slot count while a handover reduces it
  * @param member the receiving member: the slot's owner, or its previous owner during a handover
  * @param port OpenFlow output port; empty if the packet is dropped
  * @param mac Ethernet destination on output; empty if the packet is dropped
@@ -38,7 +39,17 @@ public record PacketPath(
 
     /** Predicts the path from the formula and the intent's tables. */
     public static PacketPath predicted(SwitchIntent intent, Tuple tuple) {
-        return PathPrediction.of(intent, tuple);
+        return PathPrediction.of(intent, tuple, OptionalInt.empty());
+    }
+
+    /** Predicts the path for comparison with a trace, whose member it accepts if client affinity can explain it. */
+    public static PacketPath predicted(SwitchIntent intent, Tuple tuple, PacketPath traced) {
+        return PathPrediction.of(intent, tuple, traced.member());
+    }
+
+    /** Returns the members that a connection can have without an entry: the slot's owner and the previous owner. */
+    public static SortedSet<Integer> candidates(SwitchIntent intent, Tuple tuple) {
+        return PathPrediction.candidates(intent, tuple);
     }
 
     /** Returns the pool that the packet's slot belongs to. */

@@ -5,15 +5,18 @@ import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Traffic;
-import io.quorumlb.ovs.hash.SlotFormula;
+import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** Predicts the path of a client's packet from the slot formula and the intent's tables. */
 final class PathPrediction {
@@ -22,63 +25,99 @@ final class PathPrediction {
 
     private PathPrediction() {}
 
-    static PacketPath of(SwitchIntent intent, Tuple tuple) {
-        Optional<ServedListener> match = intent.listeners().stream()
+    /** @param traced the member that the switch chose, which only matters with client affinity */
+    static PacketPath of(SwitchIntent intent, Tuple tuple, OptionalInt traced) {
+        return listener(intent, tuple)
+                .map(listener -> of(intent, listener, tuple, traced))
+                .orElseGet(() -> dropped(OptionalInt.empty(), OptionalInt.empty(), "no listener matches the packet"));
+    }
+
+    /** Returns the members that a connection can have if it has no entry in the connection table. */
+    static SortedSet<Integer> candidates(SwitchIntent intent, Tuple tuple) {
+        SortedSet<Integer> members = new TreeSet<>();
+        listener(intent, tuple)
+                .map(listener -> SlotChoice.of(intent, listener, tuple))
+                .ifPresent(choice -> Collections.addAll(members, choice.owner(), choice.previous()));
+        members.remove(SlotTable.NO_OWNER);
+        return members;
+    }
+
+    private static Optional<ServedListener> listener(SwitchIntent intent, Tuple tuple) {
+        return intent.listeners().stream()
                 .filter(listener -> matches(listener, tuple))
                 .min(Comparator.comparingInt(listener -> width(listener.traffic())));
-        if (match.isEmpty()) {
-            return dropped(OptionalInt.empty(), OptionalInt.empty(), "no listener matches the packet");
-        }
-        ServedListener listener = match.get();
+    }
+
+    private static PacketPath of(SwitchIntent intent, ServedListener listener, Tuple tuple, OptionalInt traced) {
         int set = SlotSets.activeSet(intent, listener);
-        if (SlotSets.nextTable(set) == PipelineTable.SLOTS) {
+        SlotChoice choice = SlotChoice.of(intent, listener, tuple);
+        boolean udp = tuple.protocol() == Tuple.UDP;
+        boolean filling = udp
+                && intent.replication().filter(Replication::filling).isPresent()
+                && tracksUdp(intent, listener, choice);
+        // Just after a change, a UDP flow that the switch does not know goes to the previous owner.
+        int chosen = udp && !filling && choice.learning() && keepsUdp(intent, listener, choice.previous())
+                ? choice.previous()
+                : choice.owner();
+        if (traced.isPresent() && affinityAllows(intent, set, choice, traced.getAsInt())) {
+            chosen = traced.getAsInt();
+        }
+        if (choice.slot().isEmpty() && chosen == SlotTable.NO_OWNER) {
             return dropped(
                     OptionalInt.of(listener.id()),
                     OptionalInt.of(set),
-                    "the pool is empty and the listener rejects the client");
+                    SlotSets.nextTable(set) == PipelineTable.SLOTS
+                            ? "the pool is empty and the listener rejects the client"
+                            : "the pool's slot table is not installed");
         }
-        return intent.pool(SlotSets.poolOf(set))
-                .flatMap(pool ->
-                        SlotSets.table(pool, set).map(table -> pathThrough(intent, listener, pool, set, table, tuple)))
-                .orElseGet(() -> dropped(
-                        OptionalInt.of(listener.id()), OptionalInt.of(set), "the pool's slot table is not installed"));
-    }
-
-    private static PacketPath pathThrough(
-            SwitchIntent intent, ServedListener listener, ServedPool pool, int set, SlotTable table, Tuple tuple) {
-        int slot = SlotFormula.slot(
-                intent.slotFunction(),
-                listener.hash(),
-                tuple,
-                pool.id(),
-                pool.table().slots());
-        int owner = previousOwner(pool, set, slot, tuple).orElse(table.owner(slot));
-        Optional<ServedMember> member = pool.members().stream()
-                .filter(known -> known.id() == owner)
-                .filter(known -> intent.segments().containsKey(known.segment()))
-                .findFirst();
+        Optional<ServedMember> member = member(intent, listener, chosen);
+        Forwarding mode = intent.forwardingOf(listener);
         Optional<ServedMember> reached =
-                member.filter(known -> known.mac().isPresent() && hasSource(intent, pool, known));
-        return new PacketPath(
+                member.filter(known -> known.mac().isPresent() && hasSource(intent, mode, known));
+        var path = new PacketPath(
                 OptionalInt.of(listener.id()),
                 OptionalInt.of(set),
-                OptionalInt.of(slot),
-                owner == SlotTable.NO_OWNER ? OptionalInt.empty() : OptionalInt.of(owner),
+                choice.slot(),
+                chosen == SlotTable.NO_OWNER ? OptionalInt.empty() : OptionalInt.of(chosen),
                 reached.map(known -> port(intent, known)).orElseGet(OptionalInt::empty),
                 reached.flatMap(ServedMember::mac),
-                reached.isPresent() ? "" : dropReason(intent, pool, owner, member),
+                reached.isPresent() ? "" : dropReason(intent, mode, chosen, member),
                 PacketPath.Source.PREDICTED);
+        return filling ? path.dropped(TraceReader.FILLING) : path;
     }
 
-    /** Just after a slot has moved, a UDP flow that the switch does not know goes to the previous owner. */
-    private static Optional<Integer> previousOwner(ServedPool pool, int set, int slot, Tuple tuple) {
-        if (tuple.protocol() != Tuple.UDP || set != pool.id() || pool.table().owner(slot) == SlotTable.NO_OWNER) {
-            return Optional.empty();
-        }
-        return pool.slotHandover()
-                .filter(Handover::learning)
-                .map(handover -> handover.previousOwner(slot))
-                .filter(previous -> previous != SlotTable.NO_OWNER);
+    /** Only the switch knows a client's recorded member. It follows that record where the connection is tracked. */
+    private static boolean affinityAllows(SwitchIntent intent, int set, SlotChoice choice, int member) {
+        return intent.pool(SlotSets.poolOf(set))
+                .filter(pool -> pool.forwarding() == Forwarding.SOURCE_NAT || choice.previous() != SlotTable.NO_OWNER)
+                .flatMap(ServedPool::affinity)
+                .filter(affinity ->
+                        member == choice.owner() || affinity.members().contains(member))
+                .isPresent();
+    }
+
+    private static boolean tracksUdp(SwitchIntent intent, ServedListener listener, SlotChoice choice) {
+        return intent.pool(SlotSets.poolOf(SlotSets.activeSet(intent, listener)))
+                        .flatMap(ServedPool::slotTracking)
+                        .isPresent()
+                && (choice.previous() != SlotTable.NO_OWNER
+                        || RouteFlows.listenerFlags(intent, listener).isPresent());
+    }
+
+    private static boolean keepsUdp(SwitchIntent intent, ServedListener listener, int member) {
+        return member(intent, listener, member).isPresent()
+                && intent.pools().stream()
+                        .flatMap(pool -> pool.slotTracking().stream())
+                        .noneMatch(tracking -> tracking.lostUdp().contains(member));
+    }
+
+    /** Returns a member that the listener reaches through one of this node's ports. */
+    private static Optional<ServedMember> member(SwitchIntent intent, ServedListener listener, int id) {
+        return intent.pools().stream()
+                .filter(pool -> listener.reaches(pool.id()))
+                .flatMap(pool -> pool.members().stream())
+                .filter(known -> known.id() == id && intent.segments().containsKey(known.segment()))
+                .findFirst();
     }
 
     private static OptionalInt port(SwitchIntent intent, ServedMember member) {
@@ -88,23 +127,23 @@ final class PathPrediction {
                 : OptionalInt.of(segment.port().number());
     }
 
-    private static boolean hasSource(SwitchIntent intent, ServedPool pool, ServedMember member) {
+    private static boolean hasSource(SwitchIntent intent, Forwarding mode, ServedMember member) {
         SegmentPort segment = intent.segments().get(member.segment());
-        return pool.forwarding() != Forwarding.SOURCE_NAT
+        return mode != Forwarding.SOURCE_NAT
                 || (segment != null
                         && segment.sources().stream()
                                 .anyMatch(source ->
                                         source.family() == member.address().family()));
     }
 
-    private static String dropReason(SwitchIntent intent, ServedPool pool, int owner, Optional<ServedMember> member) {
+    private static String dropReason(SwitchIntent intent, Forwarding mode, int owner, Optional<ServedMember> member) {
         if (owner == SlotTable.NO_OWNER) {
             return "the slot has no owner";
         }
         if (member.isEmpty()) {
             return "this node has no port in the member's segment";
         }
-        return hasSource(intent, pool, member.get())
+        return hasSource(intent, mode, member.get())
                 ? "the member's MAC address is unresolved"
                 : "this node has no source address in the member's segment";
     }

@@ -74,7 +74,7 @@ public final class Pipeline {
         }
         SlotFunctions.fingerprint().forEach(pipeline.flows::add);
         intent.pools().forEach(pipeline::addPool);
-        pipeline.addSharedPortMisses();
+        pipeline.addSharedPorts();
         EgressFlows.addShared(intent, pipeline.flows);
         return pipeline.flows.flows();
     }
@@ -122,6 +122,7 @@ public final class Pipeline {
                 if (other.id() != pool.id()
                         || other.forwarding() != pool.forwarding()
                         || other.affinity().isPresent() != pool.affinity().isPresent()
+                        || other.tracking().isPresent() != pool.tracking().isPresent()
                         || !locations(pool).equals(locations(other))) {
                     return Optional.empty();
                 }
@@ -157,10 +158,14 @@ public final class Pipeline {
         return modes.computeIfAbsent(mode, _ -> ForwardingFlows.of(mode, intent, flows));
     }
 
-    private void addSharedPortMisses() {
+    private void addSharedPorts() {
         if (flows.uses(PipelineTable.ANSWERING_VIP)) {
             flows.addMiss(PipelineTable.ASKED_VIP);
             flows.addMiss(PipelineTable.ANSWERING_VIP);
+            if (intent.replication().isPresent()) {
+                ReplyEntryFlows.addShared(intent, flows);
+                ReplyListenerFlows.addShared(intent.zones(), flows);
+            }
         }
     }
 

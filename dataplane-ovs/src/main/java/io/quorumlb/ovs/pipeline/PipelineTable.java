@@ -103,6 +103,14 @@ public enum PipelineTable {
     RECEIVE_COPY(90),
     /** Applies a copy to the connection table. */
     APPLY_COPY(91),
+    /** Reports the member of an ICMP error's connection to the controller. */
+    ERROR_MEMBER(100),
+    /** Subroutine: writes the reply entry of a connection to a shared member port. */
+    REPLY_STORE(101),
+    /** Subroutine: closes the entry of an earlier connection between the same client port and member port. */
+    SUPERSEDE(102),
+    /** Finds the listener of a reply from a shared member port. */
+    REPLY_LISTENER(103),
     /** Subroutine: chooses between a client's recorded member and the slot's owner. */
     CLIENT_CHOICE(105),
     /** Subroutine: loads a client's recorded member. The switch learns all of its flows. */

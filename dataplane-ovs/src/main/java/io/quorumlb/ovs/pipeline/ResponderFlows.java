@@ -26,7 +26,7 @@ final class ResponderFlows {
     private static final int OTHERS = 10;
 
     /** An ICMP error quotes as much as fits into the minimum MTU (RFC 4443, 2.4). */
-    private static final int ERROR_BYTES = 1500;
+    static final int ERROR_BYTES = 1500;
 
     /** A client behind a link with a small MTU causes one error per connection, or per path. */
     static final Meter ERROR_METER = new Meter(0x5156, 500, 200);

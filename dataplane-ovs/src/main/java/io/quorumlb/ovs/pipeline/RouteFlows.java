@@ -30,8 +30,8 @@ import java.util.function.BiConsumer;
  * handover find their slot twice: first on the previous way, then on the current one.
  */
 final class RouteFlows {
-    /** No slot flow matches this, so table 11 drops or rejects the packet. */
-    private static final long NO_SLOT = 0xffff_ffffL;
+    /** No slot flow matches a slot with this bit, so table 11 drops or rejects the packet. */
+    private static final long NO_SLOT = 1L << 31;
 
     private RouteFlows() {}
 
@@ -70,7 +70,7 @@ final class RouteFlows {
 
     /** Returns the actions that treat a packet without a member as its slot set does: they drop or reject it. */
     static Action[] refuse() {
-        return new Action[] {new Action.SetField(Field.REG1, NO_SLOT), call(PipelineTable.SLOTS)};
+        return new Action[] {new Action.SetField(Field.REG1, NO_SLOT, NO_SLOT), call(PipelineTable.SLOTS)};
     }
 
     /** Returns true if the listener's packets take its previous way first. */
@@ -80,15 +80,17 @@ final class RouteFlows {
 
     /** Returns the flags that a listener's flow in table 8 sets; empty if it needs none. */
     static Optional<Action> listenerFlags(SwitchIntent intent, ServedListener listener) {
+        long shared = SharedPorts.alwaysTracked(intent, listener) ? INTERCEPT | ConnectionState.SHARED_PORT : 0;
         if (takesPreviousWay(intent, listener)) {
             boolean learning = listener.handover().orElseThrow().learning() && !listener.remembered();
-            return Optional.of(FLAGS.on(INTERCEPT | PREVIOUS_WAY | (learning ? LISTENER_LEARNING : 0))
+            return Optional.of(FLAGS.on(INTERCEPT | PREVIOUS_WAY | shared | (learning ? LISTENER_LEARNING : 0))
                     .set());
         }
         boolean remembers = listener.remembered()
                 && intent.replication().isPresent()
                 && intent.forwardingOf(listener) != Forwarding.SOURCE_NAT;
-        return remembers ? Optional.of(FLAGS.on(INTERCEPT | REMEMBER).set()) : Optional.empty();
+        long flags = shared | (remembers ? INTERCEPT | REMEMBER : 0);
+        return flags == 0 ? Optional.empty() : Optional.of(FLAGS.on(flags).set());
     }
 
     /**
@@ -128,7 +130,7 @@ final class RouteFlows {
         return List.of(new Instruction.ApplyActions(actions), Pipeline.goTo(PipelineTable.ROUTE));
     }
 
-    private static void track(FlowList flows, int priority, Match match, Action... first) {
+    static void track(FlowList flows, int priority, Match match, Action... first) {
         List<Action> actions = new ArrayList<>(List.of(first));
         actions.add(FLAGS.off(INTERCEPT).set());
         flows.add(

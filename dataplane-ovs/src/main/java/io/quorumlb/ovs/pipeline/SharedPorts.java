@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  */
 public final class SharedPorts {
     private final int ownPort;
+    private final boolean replicated;
     private final Map<Ports, List<ServedListener>> listeners = new HashMap<>();
 
     private record Ports(Protocol transport, PortRange range) {}
@@ -33,6 +34,7 @@ public final class SharedPorts {
      */
     SharedPorts(ServedPool pool, int ownPort, List<ServedListener> reaching) {
         this.ownPort = ownPort;
+        replicated = pool.tracking().isPresent();
         List<Integer> order = pool.tracking().map(PoolTracking::listenerOrder).orElse(List.of());
         reaching.stream()
                 .sorted(Comparator.<ServedListener>comparingInt(
@@ -45,7 +47,7 @@ public final class SharedPorts {
     }
 
     /**
-     * Returns true if the connection table tracks all connections of a listener, and their entries are valid in every
+     * Returns true if the connection table tracks all connections of a listener, so that its entries must be kept in every
      * epoch. That is so while it shares a member port in a pool that has connections of it. An unused fallback pool does
      * not count.
      */
@@ -58,6 +60,17 @@ public final class SharedPorts {
                         .filter(pool -> pool.forwarding() == Forwarding.NAT
                                 && pool.tracking().isPresent())
                         .anyMatch(pool -> sharesPort(intent, listener, pool));
+    }
+
+    /** Returns true if any of the listeners that reach a pool share a member port. */
+    static boolean exist(ServedPool pool, List<ServedListener> reaching) {
+        return pool.forwarding() == Forwarding.NAT
+                && reaching.size() > 1
+                && pool.members().stream()
+                        .mapToInt(ServedMember::port)
+                        .distinct()
+                        .mapToObj(port -> new SharedPorts(pool, port, reaching))
+                        .anyMatch(shared -> !reaching.stream().allMatch(shared::alone));
     }
 
     private static boolean sharesPort(SwitchIntent intent, ServedListener listener, ServedPool pool) {
@@ -90,6 +103,18 @@ public final class SharedPorts {
     /** Returns true if no other listener leads to the same ports. */
     boolean alone(ServedListener listener) {
         return sharing(listener).size() < 2;
+    }
+
+    /** Returns the other listeners that lead to the same ports. */
+    List<ServedListener> others(ServedListener listener) {
+        return sharing(listener).stream()
+                .filter(other -> other.id() != listener.id())
+                .toList();
+    }
+
+    /** Returns true if the pool uses the connection table, and not the announcements of the level 1 flows. */
+    boolean replicated() {
+        return replicated;
     }
 
     private List<ServedListener> sharing(ServedListener listener) {

@@ -82,7 +82,7 @@ public final class SlotFunctions {
     private static Flow previousWay(ServedPool pool, ServedListener listener, ListenerHandover handover) {
         Match match =
                 ConnectionState.FLAGS.on(ConnectionState.PREVIOUS_WAY).match().with(Field.REG3, listener.id());
-        int set = handover.previousFailOpen() && pool.failOpen().isPresent() ? SlotSets.failOpen(pool.id()) : pool.id();
+        int set = previousSet(pool, handover);
         return new Flow(
                 new FlowKey(PipelineTable.SLOT_FUNCTION.id(), 150, match),
                 Cookie.of(Cookie.Kind.CONNECTION, pool.id(), listener.id()),
@@ -90,6 +90,11 @@ public final class SlotFunctions {
                         Instruction.ApplyActions.of(
                                 new Action.SetField(Field.REG0, set), multipath(pool, handover.previousHash())),
                         Pipeline.goTo(PipelineTable.SLOTS)));
+    }
+
+    /** Returns the slot set of a listener's previous way. */
+    static int previousSet(ServedPool pool, ListenerHandover handover) {
+        return handover.previousFailOpen() && pool.failOpen().isPresent() ? SlotSets.failOpen(pool.id()) : pool.id();
     }
 
     private static Action multipath(ServedPool pool, HashFields hash) {

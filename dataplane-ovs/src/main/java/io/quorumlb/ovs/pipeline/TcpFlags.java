@@ -20,6 +20,11 @@ final class TcpFlags {
         return tcp(family, SYN, SYN | ACK);
     }
 
+    /** Matches the reply to a SYN. */
+    static Match synAck(IpFamily family) {
+        return tcp(family, SYN | ACK, SYN | ACK);
+    }
+
     /** Matches the packets of an established connection, with or without data. */
     static Match plainAck(IpFamily family) {
         return tcp(family, ACK, FIN | SYN | RST | ACK);
@@ -27,7 +32,15 @@ final class TcpFlags {
 
     /** Returns two matches without a common packet, which together cover FIN and RST. */
     static List<Match> finOrRst(IpFamily family) {
-        return List.of(tcp(family, FIN, FIN | SYN | RST), tcp(family, RST, SYN | RST));
+        return List.of(fin(family), rst(family));
+    }
+
+    static Match fin(IpFamily family) {
+        return tcp(family, FIN, FIN | SYN | RST);
+    }
+
+    static Match rst(IpFamily family) {
+        return tcp(family, RST, SYN | RST);
     }
 
     private static Match tcp(IpFamily family, int flags, int mask) {

@@ -3,6 +3,7 @@ package io.quorumlb.ovs.pipeline;
 import io.quorumlb.net.MacAddress;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * and member, whichever flow made them. The cookie of the last matching flow gives the reason for a drop.
  */
 public final class TraceReader {
+    /** Why a switch drops the packets of unknown connections while its connection table is incomplete. */
+    static final String FILLING = "the connection is unknown, and this node is still filling its connection table";
+
     private static final Pattern STEP =
             Pattern.compile("^ *(\\d{1,3})\\. .*priority \\d{1,5}(?:, cookie 0x([0-9a-f]{1,16}))?\\s*$");
     private static final Pattern OUTPUT = Pattern.compile("^ *output:(\\d{1,9})\\s*$");
@@ -28,10 +32,19 @@ public final class TraceReader {
     private static final int MEMBER = 2;
     private static final int LISTENER = 3;
 
+    /** The subroutines that write entries and send copies. Their outputs and registers are not the packet's. */
+    private static final Set<Integer> SIDE_EFFECTS =
+            Set.of(PipelineTable.WRITE.id(), PipelineTable.SEND_COPY.id(), PipelineTable.SUPERSEDE.id());
+
     private final SortedMap<Integer, Integer> registers = new TreeMap<>();
     private OptionalInt port = OptionalInt.empty();
     private Optional<MacAddress> mac = Optional.empty();
     private String dropReason = "no flow matches the packet";
+
+    private int table;
+
+    /** The indentation of the actions of the subroutine that is being skipped. */
+    private int skippedIndent = Integer.MAX_VALUE;
 
     private TraceReader() {}
 
@@ -57,25 +70,45 @@ public final class TraceReader {
     }
 
     private void line(String line) {
+        int indent = line.length() - line.stripLeading().length();
+        if (indent >= skippedIndent) {
+            return;
+        }
+        skippedIndent = Integer.MAX_VALUE;
         Matcher step = STEP.matcher(line);
         Matcher written = WRITTEN.matcher(line);
         Matcher computed = COMPUTED.matcher(line);
         Matcher output = OUTPUT.matcher(line);
         Matcher setMac = MAC.matcher(line);
         if (step.find()) {
-            dropReason = dropReason(Integer.parseInt(step.group(1)), cookie(step.group(2)));
-        } else if (written.find()) {
-            int register = Integer.parseInt(written.group(2));
-            // A slot in a handover clears the slot register afterwards; keep the real value.
-            if (register != SLOT || !registers.containsKey(MEMBER)) {
-                registers.put(register, number(written.group(1)));
+            table = Integer.parseInt(step.group(1));
+            if (SIDE_EFFECTS.contains(table)) {
+                skippedIndent = indent + 1;
+            } else {
+                dropReason = dropReason(table, cookie(step.group(2)));
             }
+        } else if (written.find()) {
+            write(Integer.parseInt(written.group(2)), number(written.group(1)));
         } else if (computed.find()) {
-            registers.put(Integer.valueOf(computed.group(1)), number(computed.group(2)));
+            write(Integer.parseInt(computed.group(1)), number(computed.group(2)));
         } else if (output.find()) {
             port = OptionalInt.of(Integer.parseInt(output.group(1)));
         } else if (setMac.find()) {
             mac = Optional.of(MacAddress.parse(setMac.group(1)));
+        }
+    }
+
+    /** Later tables reuse the slot's register, so only the slot function's value counts. */
+    private void write(int register, int value) {
+        if (register == SLOT_SET) {
+            // In a listener's handover, the current way follows the previous one.
+            registers.remove(SLOT);
+            registers.remove(MEMBER);
+        }
+        if (register == MEMBER && value == 0) {
+            registers.remove(MEMBER);
+        } else if (register != SLOT || table <= PipelineTable.SLOT_FUNCTION.id()) {
+            registers.put(register, value);
         }
     }
 
@@ -120,6 +153,7 @@ public final class TraceReader {
             case CONNTRACK_FULL -> "the conntrack zone of source NAT is full";
             case NO_CONNECTION -> "the packet belongs to no connection and cannot open one";
             case RELEASE -> "the connection's member is down or deleted";
+            case FILLING -> FILLING;
             case MISS -> "no flow in the table matches";
             case INGRESS,
                     LISTENER,
@@ -139,6 +173,13 @@ public final class TraceReader {
                     PROBE,
                     PROBE_ERROR,
                     CONNECTION_RATE,
+                    CONNECTION,
+                    COPY,
+                    HANDOVER_SLOT,
+                    AFFINITY,
+                    CLIENT,
+                    SHARED_PORT,
+                    ERROR_MEMBER,
                     ASKED_VIP -> "the matching flow has no output";
         };
     }

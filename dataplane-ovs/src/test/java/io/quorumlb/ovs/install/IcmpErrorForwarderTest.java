@@ -12,7 +12,11 @@ import io.quorumlb.ovs.packet.TransportFrame;
 import io.quorumlb.ovs.pipeline.PacketPath;
 import io.quorumlb.ovs.pipeline.PoolChanges;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.TrackingTraceTest;
 import io.quorumlb.ovs.testbed.DualStackFixture;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -44,6 +48,18 @@ class IcmpErrorForwarderTest {
             assertEquals(moves ? 2 : 1, told(during, flow));
         }
         assertTrue(moved > 0 && moved < FLOWS, "too one-sided: " + moved + " slots have changed hands");
+    }
+
+    @Test
+    void ownerAndPreviousOwnerAreNotifiedWithTheConnectionTable() {
+        Map<String, Integer> expected =
+                Map.of("drain", 2, "no owner", 1, "fewer slots", 2, "shared port", 1, "other pool", 2, "rejecting", 1);
+        Map<String, Integer> notified = TrackingTraceTest.cases().stream()
+                .filter(tested -> expected.containsKey(tested.name()))
+                .collect(Collectors.toMap(
+                        TrackingTraceTest.Case::name,
+                        tested -> told(tested.intent(), tested.packets().getLast())));
+        assertEquals(expected, notified);
     }
 
     /** The client has closed its port before the answer comes. */

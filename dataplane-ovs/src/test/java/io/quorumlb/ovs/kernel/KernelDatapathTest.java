@@ -8,6 +8,7 @@ import io.quorumlb.ovs.pipeline.HandoverOfUdpTest;
 import io.quorumlb.ovs.pipeline.HandoverPacketsTest;
 import io.quorumlb.ovs.pipeline.OwnedVipPacketsTest;
 import io.quorumlb.ovs.pipeline.RealPacketsTest;
+import io.quorumlb.ovs.pipeline.ReplyEntryPacketsTest;
 import io.quorumlb.ovs.pipeline.SegmentClientPacketsTest;
 import io.quorumlb.ovs.pipeline.SourceNatPacketsTest;
 import io.quorumlb.ovs.pipeline.SweepPacketsTest;
@@ -36,6 +37,7 @@ class KernelDatapathTest {
             HandoverPacketsTest.class,
             HandoverOfUdpTest.class,
             ConnectionTablePacketsTest.class,
+            ReplyEntryPacketsTest.class,
             SwitchLifecycleTest.class,
             SourceNatPacketsTest.class,
             OwnedVipPacketsTest.class,

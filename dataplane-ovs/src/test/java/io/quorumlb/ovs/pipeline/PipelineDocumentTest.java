@@ -12,6 +12,7 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.connection.ClientAffinity;
+import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
@@ -62,6 +63,7 @@ class PipelineDocumentTest {
                     ownedVip(2),
                     sharing(IpFamily.IPV4),
                     sharing(IpFamily.IPV6),
+                    sharingReplicated(),
                     directAndLimited(),
                     sourceNat(IpFamily.IPV6, DatapathType.NETDEV, true),
                     sourceNat(IpFamily.IPV4, DatapathType.SYSTEM, false),
@@ -165,6 +167,12 @@ class PipelineDocumentTest {
             }
         }
         return TwoNodes.intent(family, 1, pool, listeners);
+    }
+
+    private static SwitchIntent sharingReplicated() {
+        SwitchIntent intent = sharing(IpFamily.IPV4);
+        return intent.with(intent.listeners(), List.of(intent.pools().getFirst().with(PoolTracking.IDLE)))
+                .with(TwoNodes.replication(1));
     }
 
     /** Returns a node on a shared link. Node 1 owns the VIP and has yielded it. */

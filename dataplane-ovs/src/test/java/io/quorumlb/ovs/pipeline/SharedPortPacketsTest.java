@@ -15,11 +15,9 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.DualStackLab;
+import io.quorumlb.ovs.testbed.EchoProcess;
 import io.quorumlb.ovs.testbed.TwoNodes;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,12 +36,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Two VIPs share one port of each member, on two nodes. Requests pass one node, and replies arrive at either. */
+/** Two VIPs share one port of each member, on two nodes with the level 1 flows. Requests pass one node, and replies arrive at either. */
 @Tag("slow")
 @Timeout(60)
 public class SharedPortPacketsTest {
-    private static final int MEMBER_PORT = 8080;
-
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it
     private static Path directory;
@@ -52,71 +48,21 @@ public class SharedPortPacketsTest {
     private static TwoNodes lab;
 
     @SuppressWarnings("NullAway.Init") // set before all tests
-    private static Process members;
+    private static EchoProcess members;
 
     @BeforeAll
     static void start() throws IOException {
         lab = new TwoNodes(Files.createDirectory(directory.resolve("lab")));
-        var command = new ArrayList<>(List.of("python3", script("echo.py"), Integer.toString(MEMBER_PORT)));
-        for (IpFamily family : IpFamily.values()) {
-            TwoNodes.BOTH.forEach(
-                    member -> command.add(TwoNodes.member(family, member).toString()));
-        }
-        members = new ProcessBuilder(lab.host().inside(command.toArray(String[]::new)))
-                .redirectError(directory.resolve("members.err").toFile())
-                .start();
-        assertEquals("ready", members.inputReader().readLine());
+        members = EchoProcess.members(lab, directory);
     }
 
     @AfterAll
     static void stop() {
         if (members != null) {
-            members.destroy();
+            members.close();
         }
         if (lab != null) {
             lab.close();
-        }
-    }
-
-    private static String script(String name) throws IOException {
-        Path file = directory.resolve(name);
-        try (InputStream resource = DualStackLab.class.getResourceAsStream("/testbed/" + name)) {
-            Files.copy(Optional.ofNullable(resource).orElseThrow(), file);
-        }
-        return file.toString();
-    }
-
-    /** A client whose connections stay open. */
-    private static final class Client implements AutoCloseable {
-        private static int clients;
-        private final Process process;
-        private final PrintWriter orders;
-        private final BufferedReader answers;
-
-        Client() throws IOException {
-            Path file = directory.resolve("talk%d.py".formatted(clients++));
-            Files.move(Path.of(script("talk.py")), file);
-            var command = new ArrayList<>(List.of("python3", file.toString()));
-            for (IpFamily family : IpFamily.values()) {
-                command.add(DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1)
-                        .toString());
-            }
-            process = new ProcessBuilder(lab.client().inside(command.toArray(String[]::new)))
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
-            orders = new PrintWriter(process.outputWriter(), true);
-            answers = process.inputReader();
-        }
-
-        /** Returns how many failed. */
-        int does(String order, Object... words) throws IOException {
-            orders.println(order.formatted(words));
-            return Integer.parseInt(answers.readLine());
-        }
-
-        @Override
-        public void close() {
-            process.destroy();
         }
     }
 
@@ -166,7 +112,7 @@ public class SharedPortPacketsTest {
         String open = "open " + transport.name().toLowerCase(Locale.ROOT) + " %s %d %d";
         install(family, pool, both(family));
         forget();
-        try (var client = new Client()) {
+        try (var client = EchoProcess.client(lab, directory)) {
             for (int node : TwoNodes.BOTH) {
                 lab.go(family, node);
                 assertEquals(0, client.does(open, older, 40, 20_000 + 100 * node));
@@ -201,7 +147,7 @@ public class SharedPortPacketsTest {
         install(family, TwoNodes.pool(family), both(family));
         forget();
         lab.go(family, 1);
-        try (var client = new Client()) {
+        try (var client = EchoProcess.client(lab, directory)) {
             for (String end : List.of("rst", "rst", "fin")) {
                 for (int vip : List.of(2, 1, 2, 2, 1)) {
                     IpAddress asked = DualStackFixture.vip(family, vip);
@@ -224,7 +170,7 @@ public class SharedPortPacketsTest {
         ServedPool pool = PoolChanges.drained(TwoNodes.pool(family));
         install(family, pool, both(family));
         forget();
-        try (var client = new Client()) {
+        try (var client = EchoProcess.client(lab, directory)) {
             for (int vip : TwoNodes.BOTH) {
                 int port = 25_000 + vip;
                 assertEquals(0, client.does("open tcp %s 1 %d", DualStackFixture.vip(family, vip), port));
@@ -254,7 +200,7 @@ public class SharedPortPacketsTest {
         forget();
         try (OvsDatapath first = lab.datapath(1, one);
                 OvsDatapath second = lab.datapath(2, other);
-                var client = new Client()) {
+                var client = EchoProcess.client(lab, directory)) {
             PoolChanges.install(first, one);
             PoolChanges.install(second, other);
             for (int vip : TwoNodes.BOTH) {
@@ -287,7 +233,7 @@ public class SharedPortPacketsTest {
             }
         }
         long before = returned(family, 2);
-        try (var client = new Client()) {
+        try (var client = EchoProcess.client(lab, directory)) {
             assertEquals(0, client.does("open tcp %s 10", DualStackFixture.vip(family, 2)));
             assertEquals(0, client.does("open tcp %s 5", DualStackFixture.vip(family, 1)));
             lab.client().run("sleep", "2");
@@ -320,7 +266,7 @@ public class SharedPortPacketsTest {
         IpFamily family = IpFamily.IPV4;
         install(family, TwoNodes.pool(family), both(family));
         forget();
-        try (var client = new Client()) {
+        try (var client = EchoProcess.client(lab, directory)) {
             assertEquals(0, client.does("open tcp %s 20", DualStackFixture.vip(family, 1)));
             for (int node : TwoNodes.BOTH) {
                 String known = lab.ovs(node).appctl("dpctl/dump-conntrack");

@@ -8,6 +8,7 @@ import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.OvsBridge;
@@ -121,19 +122,7 @@ public final class TwoNodes implements AutoCloseable {
             address(host, family, member(family, member), "eth0");
             String table = Integer.toString(100 + member);
             ip(host, family, "rule", "add", "from", member(family, member).toString(), "lookup", table);
-            ip(
-                    host,
-                    family,
-                    "route",
-                    "add",
-                    "default",
-                    "via",
-                    gateway(family, member).toString(),
-                    "dev",
-                    "eth0",
-                    "onlink",
-                    "table",
-                    table);
+            replyThrough(family, member, member);
         }
         // Whoever has no address of its own to answer from is in no network at all.
         ip(host, family, "route", "add", "default", "via", gateway(family, 1).toString(), "dev", "eth0", "onlink");
@@ -207,14 +196,32 @@ public final class TwoNodes implements AutoCloseable {
                 DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1).toString());
     }
 
+    /** Sends a member's replies through a node from now on. */
+    public void replyThrough(IpFamily family, int member, int node) {
+        String via = gateway(family, node).toString();
+        String table = Integer.toString(100 + member);
+        ip(host, family, "route", "replace", "default", "via", via, "dev", "eth0", "onlink", "table", table);
+    }
+
+    /** Returns the replication of a node, whose copies cross the segment. */
+    public static Replication replication(int node) {
+        var peer = List.of(new Replication.Peer(SEGMENT, own(SEGMENT, node), own(SEGMENT, 3 - node)));
+        return new Replication(TrackingFixture.TAG, peer, peer, false);
+    }
+
     /** Returns the pool of both members. */
     public static ServedPool pool(IpFamily family) {
-        List<TableMember> members = BOTH.stream()
+        return pool(family, POOL, BOTH);
+    }
+
+    /** Returns a pool of some of the members. */
+    public static ServedPool pool(IpFamily family, int id, List<Integer> memberIds) {
+        List<TableMember> members = memberIds.stream()
                 .map(member -> TableMember.full(member, new MemberKey(member(family, member), 8080), 10))
                 .toList();
-        SlotTable table = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, POOL, SLOTS, members));
+        SlotTable table = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, id, SLOTS, members));
         return TestIntents.pool(
-                POOL,
+                id,
                 1,
                 table.digest(),
                 table,

@@ -113,7 +113,7 @@ final class DevController implements AutoCloseable {
                 links,
                 access,
                 node.devSwitch().connections(),
-                (intent, tuple) -> DevTrace.of(node.devSwitch(), intent, tuple),
+                (intent, tuple) -> node.devSwitch().trace(intent, tuple),
                 () -> Doctor.examineStateOnly(controller.state(), controller.now()),
                 from -> !node.faults().partitioned(from, settings.self()));
         ServerServiceDefinition control =

@@ -6,24 +6,22 @@ import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.connection.StoredClient;
 import io.quorumlb.ovs.connection.StoredEntry;
-import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
-import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
+import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.Datapath;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.Cookie;
-import io.quorumlb.simulated.ovs.Packet;
+import io.quorumlb.ovs.pipeline.PacketPath;
+import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.simulated.ovs.SimulatedSwitch;
-import io.quorumlb.simulated.ovs.Verdict;
+import io.quorumlb.simulated.ovs.SimulatedTrace;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedSet;
-import java.util.function.Consumer;
 
 /** A node's simulated switch. Thread-safe. It survives {@link #close}, like a real switch survives its controller. */
 final class DevSwitch implements Datapath {
@@ -50,14 +48,16 @@ final class DevSwitch implements Datapath {
         model.reconnect();
     }
 
-    /** Traces a packet, and passes its final form to {@code end}. */
-    synchronized Verdict trace(Packet packet, Consumer<Packet> end) {
-        return model.trace(packet, end);
-    }
-
-    /** Returns an installed flow. */
-    synchronized Optional<Flow> flow(FlowKey key) {
-        return model.flows().stream().filter(flow -> flow.key().equals(key)).findFirst();
+    /**
+     * Returns the path of a client's packet.
+     *
+     * @throws DatapathException if the switch is disconnected
+     */
+    synchronized PacketPath trace(SwitchIntent intent, Tuple tuple) throws DatapathException {
+        if (!connected()) {
+            throw new DatapathException(DatapathException.Outcome.UNREACHABLE, "the switch does not respond");
+        }
+        return SimulatedTrace.of(model, intent, tuple);
     }
 
     @Override

@@ -62,7 +62,12 @@ public final class PacketTracing {
         }
         try {
             PacketPath found = tracer.trace(intent.get(), tuple);
-            return new NodeTrace(state.settings().self(), generation, Optional.of(predicted), Optional.of(found), "");
+            return new NodeTrace(
+                    state.settings().self(),
+                    generation,
+                    Optional.of(PacketPath.predicted(intent.get(), tuple, found)),
+                    Optional.of(found),
+                    "");
         } catch (DatapathException failed) {
             return new NodeTrace(
                     state.settings().self(),

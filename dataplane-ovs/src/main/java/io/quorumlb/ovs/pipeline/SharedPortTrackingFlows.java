@@ -1,0 +1,94 @@
+package io.quorumlb.ovs.pipeline;
+
+import static io.quorumlb.ovs.pipeline.ConnectionState.CARRIED;
+import static io.quorumlb.ovs.pipeline.ConnectionState.CLOSE;
+import static io.quorumlb.ovs.pipeline.ConnectionState.CLOSED;
+import static io.quorumlb.ovs.pipeline.ConnectionState.COPY_KIND;
+import static io.quorumlb.ovs.pipeline.ConnectionState.ESTABLISHED;
+import static io.quorumlb.ovs.pipeline.ConnectionState.FLAGS;
+import static io.quorumlb.ovs.pipeline.ConnectionState.KNOWN;
+import static io.quorumlb.ovs.pipeline.ConnectionState.LABEL;
+import static io.quorumlb.ovs.pipeline.ConnectionState.MARK;
+import static io.quorumlb.ovs.pipeline.ConnectionState.OPERATION;
+import static io.quorumlb.ovs.pipeline.ConnectionState.SHARED_PORT;
+import static io.quorumlb.ovs.pipeline.ConnectionState.UDP;
+import static io.quorumlb.ovs.pipeline.ConnectionState.call;
+import static io.quorumlb.ovs.pipeline.ConnectionState.write;
+
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.ovs.connection.CopyKind;
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.Match;
+import java.util.List;
+
+/**
+ * Keeps an entry in the connection table for every connection to a listener that shares a member port, so that each
+ * node can derive its {@linkplain ReplyEntryFlows reply entry}.
+ *
+ * <p>The member is chosen as for any other listener: an entry counts only in its own epoch, and outside a handover the
+ * slot's owner gets every packet. A stale entry therefore misdirects nothing. A connection without a valid entry gets a
+ * new one with the client's next packet; until then its old entry keeps the reply entries alive.
+ */
+final class SharedPortTrackingFlows {
+    private static final RegisterFlags SHARED = FLAGS.on(SHARED_PORT);
+
+    private SharedPortTrackingFlows() {}
+
+    static void addShared(ConnectionDecisionFlows decision, FlowList flows) {
+        RouteFlows.track(flows, 40, SHARED.match());
+        // The client has sent to another listener in between, and now takes the reply entry back.
+        decision.add(
+                105,
+                SHARED.on(KNOWN | UDP | CLOSED).match(),
+                FLAGS.off(CLOSED).on(CARRIED).set(),
+                write(ConnectionState.ESTABLISH, CopyKind.OPEN));
+        for (IpFamily family : IpFamily.values()) {
+            // The member may have reset the entry's connection unseen. The next ACK rewrites the reply entries.
+            decision.add(
+                    160,
+                    SHARED.on(KNOWN | ESTABLISHED).in(TcpFlags.syn(family)),
+                    FLAGS.off(ESTABLISHED).set(),
+                    write(MARK));
+            for (Match end : TcpFlags.finOrRst(family)) {
+                decision.addPrevious(
+                        45,
+                        SHARED.in(end).with(Field.CT_MARK, ESTABLISHED, ESTABLISHED | CLOSED),
+                        FLAGS.on(ESTABLISHED | CLOSED).set(),
+                        write(CLOSE, CopyKind.CLOSE));
+            }
+            decision.addPrevious(
+                    40,
+                    SHARED.in(TcpFlags.plainAck(family)).with(Field.CT_MARK, 0, CLOSED),
+                    ConnectionDecisionFlows.establish());
+            addSynCopy(TcpFlags.syn(family), flows);
+        }
+    }
+
+    /** The SYN-ACK may arrive at any node. The copy creates no entry in the peers' connection tables. */
+    private static void addSynCopy(Match syn, FlowList flows) {
+        RegisterFlags copied = ConnectionState.is(CopyKind.SYN);
+        add(
+                flows,
+                PipelineTable.WRITE,
+                110,
+                OPERATION.off(COPY_KIND).in(SHARED.in(syn)),
+                copied.set(),
+                new Action.Move(Field.REG3, 0, LABEL, 0, Short.SIZE),
+                call(PipelineTable.WRITE));
+        Action.Clone replyEntry = new Action.Clone(List.of(call(PipelineTable.REPLY_ENTRY)));
+        add(flows, PipelineTable.WRITE, 50, copied.in(syn), replyEntry, call(PipelineTable.SEND_COPY));
+        add(
+                flows,
+                PipelineTable.RECEIVE_COPY,
+                95,
+                copied.in(syn),
+                new Action.Move(LABEL, 0, Field.REG3, 0, Short.SIZE),
+                call(PipelineTable.REPLY_ENTRY));
+    }
+
+    private static void add(FlowList flows, PipelineTable table, int priority, Match match, Action... actions) {
+        flows.add(table, priority, match, ConnectionState.sharedCookie(), Instruction.ApplyActions.of(actions));
+    }
+}
