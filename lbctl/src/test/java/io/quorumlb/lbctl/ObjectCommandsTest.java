@@ -108,6 +108,20 @@ class ObjectCommandsTest {
     }
 
     @Test
+    void listenerShowsTheHashThatClientAffinityImplies() {
+        node.answers(
+                "ListListeners",
+                ListListenersResponse.newBuilder()
+                        .addListeners(ObjectSamples.listeners().getListeners(0))
+                        .addSourceHashedListeners("web-http")
+                        .build());
+        assertTrue(CommandResult.at(node, "listener list -o wide").out().contains(" source-address "));
+        assertTrue(CommandResult.at(node, "listener show web-http")
+                .out()
+                .matches("(?s).*effective_hash +source-address.*"));
+    }
+
+    @Test
     void anObjectIsShownWithAllItsFields() {
         node.answers(
                 "ListLoadBalancers",

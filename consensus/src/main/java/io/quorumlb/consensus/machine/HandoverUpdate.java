@@ -3,6 +3,7 @@ package io.quorumlb.consensus.machine;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.ListenerWayChange;
 import io.quorumlb.consensus.pool.PoolGeneration;
@@ -88,10 +89,15 @@ final class HandoverUpdate {
                         handovers = handovers.withPool(id, SlotHandovers.withoutLostOwners(after, id, handover)));
         if (cut
                 || before.empty(id) != after.empty(id)
+                || hasAffinity(before, id) != hasAffinity(after, id)
                 || before.generation(id).isPresent() != after.generation(id).isPresent()
                 || before.usesConnectionTable(id) != after.usesConnectionTable(id)) {
             listeners.addAll(before.listenerOrder(id));
         }
+    }
+
+    private static boolean hasAffinity(ClusterState state, int pool) {
+        return state.model().pools().find(pool).flatMap(Pool::affinityTimeout).isPresent();
     }
 
     private boolean mayAddReplyKeys() {

@@ -22,11 +22,12 @@ final class ListenerHandovers {
     /** Returns the way that a listener's packets take in a state. */
     static ListenerWay way(ClusterState state, Listener listener) {
         int serving = state.servingPool(listener);
-        boolean followsFunction = accepts(listener, Protocol.TCP) && listener.hash() == HashFields.FIVE_TUPLE;
+        HashFields hash = state.model().hashOf(listener);
+        boolean followsFunction = accepts(listener, Protocol.TCP) && hash == HashFields.FIVE_TUPLE;
         return new ListenerWay(
                 state.generation(serving).isPresent() ? serving : listener.poolId(),
                 listener.whenEmpty() instanceof EmptyPolicy.FailOpen && state.empty(listener.poolId()),
-                listener.hash(),
+                hash,
                 followsFunction ? state.slotFunction() : SlotFunction.MULTIPATH);
     }
 

@@ -65,6 +65,17 @@ class ListenerHandoversTest {
     }
 
     @Test
+    void clientAffinityChangesTheHashInAHandover() {
+        cluster.set(PoolFields.AFFINITY_TIMEOUT.to(Optional.of(Duration.ofMinutes(5))));
+        assertEquals(ORIGINAL, change().previous());
+        cluster.end(WEB);
+        cluster.set(PoolFields.AFFINITY_TIMEOUT.to(Optional.of(Duration.ofMinutes(6))));
+        assertEquals(Set.of(), poolsInHandover());
+        cluster.set(PoolFields.AFFINITY_TIMEOUT.to(Optional.empty()));
+        assertEquals(HashFields.SOURCE_ADDRESS, change().previous().hash());
+    }
+
+    @Test
     void movesKeepTheFirstWayAndAllPools() {
         int blue = cluster.pool("blue", HashAlgoVersion.V2, 21);
         move("green");

@@ -45,6 +45,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -167,7 +168,7 @@ public class AffinityPacketsTest {
         while (System.nanoTime() < end) {
             assertEquals(FlatHost.OK, network.farClient().echo(control, 1));
             sweep(sweepers);
-            Thread.sleep(200);
+            LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
         }
         assertEquals(OptionalInt.of(1), sweepers.getLast().clients(pool));
         connect(2, DATA, FIRST);
@@ -345,7 +346,7 @@ public class AffinityPacketsTest {
                 + Duration.ofSeconds(20L * FlatNetwork.SLOWNESS).toNanos();
         while (!condition.call()) {
             assertTrue(System.nanoTime() < deadline, "timed out");
-            Thread.sleep(50);
+            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
     }
 }

@@ -4,6 +4,7 @@ import io.quorumlb.lbctl.object.ObjectType;
 import io.quorumlb.lbctl.option.EmptyPolicyText;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.EnumNames;
+import io.quorumlb.lbctl.output.ObjectFields;
 import io.quorumlb.lbctl.output.ObjectTable;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
@@ -13,6 +14,7 @@ import io.quorumlb.proto.v1.ListListenersResponse;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Protocol;
 import java.util.List;
+import java.util.Set;
 
 /** Describes listeners for the generic object commands. */
 public final class ListenerType extends ObjectType<ListListenersResponse, Listener> {
@@ -34,6 +36,26 @@ public final class ListenerType extends ObjectType<ListListenersResponse, Listen
     @Override
     protected List<Listener> objects(ListListenersResponse response) {
         return response.getListenersList();
+    }
+
+    @Override
+    protected List<Listener> effective(ListListenersResponse response) {
+        Set<String> sourceHashed = Set.copyOf(response.getSourceHashedListenersList());
+        return objects(response).stream()
+                .map(listener -> sourceHashed.contains(listener.getName())
+                        ? listener.toBuilder()
+                                .setHash(HashFields.HASH_FIELDS_SOURCE_ADDRESS)
+                                .build()
+                        : listener)
+                .toList();
+    }
+
+    @Override
+    protected ObjectFields fields(ListListenersResponse response, Listener listener) {
+        ObjectFields fields = super.fields(response, listener);
+        return response.getSourceHashedListenersList().contains(listener.getName())
+                ? fields.add("effective_hash", Cell.of("source-address (the pool has client affinity)"))
+                : fields;
     }
 
     @Override

@@ -61,6 +61,16 @@ public abstract class ObjectType<R extends Message, T extends Message> {
         return object;
     }
 
+    /** Returns the objects as {@code list} prints them, with the values that are in effect. */
+    protected List<T> effective(R response) {
+        return objects(response);
+    }
+
+    /** Returns the lines that {@code show} prints for an object of the response. */
+    protected ObjectFields fields(R response, T object) {
+        return new ObjectFields().add(withDefaults(object));
+    }
+
     /** Reads one object and writes its updated form as one revision. */
     public ExitCode update(Session session, String name, UnaryOperator<T> update) {
         return session.change(stub -> list(stub, name, "", ""), current -> {
@@ -105,7 +115,7 @@ public abstract class ObjectType<R extends Message, T extends Message> {
             session.showAll(
                     PagedList.of((stub, token) -> list(stub, "", selection.selector(), token), page ->
                             (String) field(page, "next_page_token")),
-                    (response, page) -> page.table(table(objects(response))));
+                    (response, page) -> page.table(table(effective(response))));
             return ExitCode.SUCCESS;
         }
     }
@@ -134,8 +144,7 @@ public abstract class ObjectType<R extends Message, T extends Message> {
             session.show(
                     stub -> list(stub, name.getValue(), "", ""),
                     (response, page) -> objects(response)
-                            .forEach(object ->
-                                    new ObjectFields().add(withDefaults(object)).show(page)));
+                            .forEach(object -> fields(response, object).show(page)));
             return ExitCode.SUCCESS;
         }
     }

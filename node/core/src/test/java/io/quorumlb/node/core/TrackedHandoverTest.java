@@ -20,6 +20,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.state.ClusterMembership;
@@ -166,6 +167,36 @@ class TrackedHandoverTest {
                 .noneMatch(proposal -> proposal.command() instanceof Command.TrackSlots));
         assertEquals(Set.of(), tracking(N2).lostTcp());
         assertEquals(Set.of(1), tracking(N2).lostUdp());
+    }
+
+    @Test
+    void drainedMemberKeepsItsClientsUntilItFailsOrIsDeleted() {
+        cluster.log.operator(new Command.UpdatePool("web", PoolFields.ON_FAILURE.to(OnFailure.DRAIN)));
+        cluster.log.operator(
+                new Command.UpdatePool("web", PoolFields.AFFINITY_TIMEOUT.to(Optional.of(Duration.ofMinutes(5)))));
+        Supplier<Set<Integer>> keeping =
+                () -> tracking(N2).affinity().orElseThrow().members();
+        drain("be1");
+        drain("be2");
+        cluster.run(SHORT);
+        assertEquals(Set.of(1, 2, 3, 4), keeping.get());
+        assertEquals(
+                HashFields.SOURCE_ADDRESS,
+                cluster.node(N2)
+                        .state()
+                        .intent()
+                        .orElseThrow()
+                        .listeners()
+                        .getFirst()
+                        .hash());
+
+        cluster.answers(1, false);
+        cluster.until(() -> keeping.get().equals(Set.of(2, 3, 4)), TIMEOUT);
+        cluster.log.operator(new Command.DeleteMember("web", "be2"));
+        cluster.until(() -> keeping.get().equals(Set.of(3, 4)), TIMEOUT);
+        cluster.answers(3, false);
+        cluster.until(() -> keeping.get().equals(Set.of(4)), TIMEOUT);
+        assertFalse(tracking(N2).lostTcp().contains(3));
     }
 
     @Test

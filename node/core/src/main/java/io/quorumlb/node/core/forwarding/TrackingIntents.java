@@ -2,8 +2,10 @@ package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
+import io.quorumlb.ovs.connection.ClientAffinity;
 import io.quorumlb.ovs.connection.ListenerHandover;
 import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
@@ -27,13 +29,27 @@ final class TrackingIntents {
         Optional<PoolHandover> handover = cluster.handovers().pools().find(poolId);
         SortedSet<Integer> learning = new TreeSet<>();
         handover.ifPresent(running -> running.learning().values().forEach(learning::addAll));
-        return new PoolTracking(
+        PoolTracking tracking = new PoolTracking(
                         handover.map(PoolHandover::epoch).orElse(0),
                         handover.flatMap(PoolHandover::previousOwners),
                         learning,
                         lostTcp,
                         lostUdp)
                 .withListenerOrder(cluster.listenerOrder(poolId));
+        return cluster.model()
+                .pools()
+                .find(poolId)
+                .flatMap(Pool::affinityTimeout)
+                .map(timeout -> tracking.with(new ClientAffinity(timeout, keepingClients(cluster, generation))))
+                .orElse(tracking);
+    }
+
+    /** Returns the members that receive traffic, and the drained ones that pass their check. */
+    private static SortedSet<Integer> keepingClients(ClusterState cluster, PoolGeneration generation) {
+        SortedSet<Integer> members = new TreeSet<>(cluster.membersWithConnections(generation.poolId()));
+        members.removeAll(cluster.deletedMembers(generation.poolId()).keySet());
+        members.removeAll(generation.retention().failed());
+        return members;
     }
 
     /**

@@ -95,6 +95,10 @@ public final class Listings {
                 .addAllListeners(page.objects().stream()
                         .map(listener -> ModelCodec.toWire(listener, model))
                         .toList())
+                .addAllSourceHashedListeners(page.objects().stream()
+                        .filter(listener -> model.hashOf(listener) != listener.hash())
+                        .map(listener -> listener.name())
+                        .toList())
                 .build();
     }
 
