@@ -38,9 +38,6 @@ public record ConnectionEntry(
     /** In the mark: this switch has counted the connection for its draining member. */
     public static final int COUNTED = 1 << 28;
 
-    /** Never in conntrack: marks a {@linkplain #ofClient client entry}. */
-    public static final int CLIENT = 1 << 24;
-
     /** The lowest label bit of the pool ID. */
     public static final int POOL_OFFSET = 16;
 
@@ -55,7 +52,12 @@ public record ConnectionEntry(
 
     /** Returns the form in which an entry of client affinity is copied: a UDP flow from the client to itself. */
     public static ConnectionEntry ofClient(int pool, IpAddress client, int member) {
-        return new ConnectionEntry(Protocol.UDP, client, 0, client, 0, CLIENT | member, 0, (long) pool << POOL_OFFSET);
+        return new ConnectionEntry(Protocol.UDP, client, 0, client, 0, member, 0, (long) pool << POOL_OFFSET);
+    }
+
+    /** Returns true for a {@linkplain #ofClient client entry}. The flows drop packets to port 0. */
+    public boolean isClient() {
+        return vipPort == 0 && client.equals(vip);
     }
 
     public int member() {

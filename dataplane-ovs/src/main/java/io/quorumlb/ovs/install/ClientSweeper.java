@@ -6,12 +6,13 @@ import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.connection.StoredClient;
+import io.quorumlb.ovs.pipeline.SwitchIntent;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
@@ -44,12 +45,14 @@ public final class ClientSweeper {
     /**
      * Sweeps the pools that are due, and returns the delay before the next step.
      *
-     * @param pools the pools with client affinity, by ID
      * @throws DatapathException if the switch failed; the next step repeats the pool
      */
-    public Duration step(Replication replication, SortedMap<Integer, ClientAffinity> pools) throws DatapathException {
+    public Duration step(SwitchIntent intent) throws DatapathException {
+        SortedMap<Integer, ClientAffinity> pools = new TreeMap<>();
+        intent.pools().forEach(pool -> pool.affinity().ifPresent(affinity -> pools.put(pool.id(), affinity)));
         sweeps.keySet().retainAll(pools.keySet());
-        if (replication.filling()) {
+        Replication replication = intent.replication().orElse(null);
+        if (replication == null || replication.filling()) {
             return DELAY_MAX;
         }
         long next = nanoTime.getAsLong() + DELAY_MAX.toNanos();
@@ -82,11 +85,10 @@ public final class ClientSweeper {
         return new Sweep(start, packets);
     }
 
-    /** Returns a pool's number of clients as of its last sweep; empty if it has had none. */
-    public OptionalInt clients(int pool) {
-        Sweep last = sweeps.get(pool);
-        return last == null
-                ? OptionalInt.empty()
-                : OptionalInt.of(last.packets().size());
+    /** Returns the number of clients as of the last sweep, by pool ID. */
+    public SortedMap<Integer, Integer> counts() {
+        SortedMap<Integer, Integer> counts = new TreeMap<>();
+        sweeps.forEach((pool, last) -> counts.put(pool, last.packets().size()));
+        return counts;
     }
 }

@@ -54,7 +54,7 @@ public interface ConnectionTable {
      */
     default void restore(long tag, List<ConnectionEntry> entries) throws DatapathException {
         Map<Boolean, List<ConnectionEntry>> isClient =
-                entries.stream().collect(Collectors.partitioningBy(entry -> entry.is(ConnectionEntry.CLIENT)));
+                entries.stream().collect(Collectors.partitioningBy(ConnectionEntry::isClient));
         receive(tag, CopyKind.RESTORE, isClient.getOrDefault(false, List.of()));
         receive(tag, CopyKind.CLIENT, isClient.getOrDefault(true, List.of()));
     }

@@ -52,8 +52,13 @@ public record TrackedConnections(
      * The counts of the sweep.
      *
      * @param repeated the number of entries repeated to the peers since the controller started
+     * @param clients the number of clients of each pool with client affinity, by pool ID
      */
-    public record Swept(EntryCounts counts, long repeated) {}
+    public record Swept(EntryCounts counts, long repeated, SortedMap<Integer, Integer> clients) {
+        public Swept {
+            clients = Collections.unmodifiableSortedMap(new TreeMap<>(clients));
+        }
+    }
 
     public TrackedConnections {
         byZone = Collections.unmodifiableSortedMap(new TreeMap<>(byZone));

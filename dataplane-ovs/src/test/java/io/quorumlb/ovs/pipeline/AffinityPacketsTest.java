@@ -40,8 +40,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -170,7 +168,7 @@ public class AffinityPacketsTest {
             sweep(sweepers);
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
         }
-        assertEquals(OptionalInt.of(1), sweepers.getLast().clients(pool));
+        assertEquals(Map.of(pool, 1), sweepers.getLast().counts());
         connect(2, DATA, FIRST);
         await(() -> {
             sweep(sweepers);
@@ -281,9 +279,12 @@ public class AffinityPacketsTest {
     /** Installs a pool in which the members with these numbers may keep their clients. */
     private void serve(ServedPool served, int... members) throws DatapathException {
         for (FlatNode node : network.nodes()) {
-            node.install(intent(
-                    node.number(), served.with(served.tracking().orElseThrow().with(affinity(members)))));
+            node.install(intent(node.number(), withAffinity(served, members)));
         }
+    }
+
+    private ServedPool withAffinity(ServedPool served, int... members) {
+        return served.with(served.tracking().orElseThrow().with(affinity(members)));
     }
 
     private void prepareMembers() {
@@ -322,8 +323,7 @@ public class AffinityPacketsTest {
 
     private void sweep(List<ClientSweeper> sweepers) throws DatapathException {
         for (int node = 1; node <= sweepers.size(); node++) {
-            var _ = sweepers.get(node - 1)
-                    .step(TrackingFixture.replication(node), new TreeMap<>(Map.of(pool, affinity(1, 2))));
+            var _ = sweepers.get(node - 1).step(intent(node, withAffinity(moved(), 1, 2)));
         }
     }
 

@@ -31,6 +31,14 @@ final class PoolMeters {
                     "1 while the pool has no eligible members for its listeners",
                     pool,
                     members.empty() ? 1 : 0);
+            connections
+                    .swept()
+                    .map(swept -> swept.clients().get(members.pool().id()))
+                    .ifPresent(count -> meters.gauge(
+                            "quorumlb.pool.affinity.clients",
+                            "Clients whose member the node has recorded, at most 65536; only for pools with client affinity",
+                            pool,
+                            count));
             for (Protocol protocol : Protocol.values()) {
                 connections
                         .of(members.pool().id(), protocol)

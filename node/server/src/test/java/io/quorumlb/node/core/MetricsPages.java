@@ -57,7 +57,7 @@ final class MetricsPages {
         var tracked = new TrackedConnections(
                         new TreeMap<>(Map.of(ClusterFixture.WEB, 12L, new ConntrackZones.ByPoolId().clientSide(), 40L)))
                 .with(new TrackedConnections.Usage(1_000, 0.25))
-                .with(new TrackedConnections.Swept(EntryCounts.NONE, 0));
+                .with(new TrackedConnections.Swept(EntryCounts.NONE, 0, new TreeMap<>()));
         var counters = new NodeCounters(
                 TreeMap::new,
                 () -> 0,

@@ -93,7 +93,8 @@ final class MeteredNode implements AutoCloseable {
                             .with(new TrackedConnections.Usage(1_000, 0.25))
                             .with(new TrackedConnections.Swept(
                                     new EntryCounts(9, new TreeMap<>(Map.of(new EntryCounts.Key(7, Protocol.TCP), 5L))),
-                                    4)),
+                                    4,
+                                    new TreeMap<>(Map.of(7, 2)))),
                     () -> events,
                     () -> new LogStats(10, Duration.ofMillis(250), 4, Duration.ofMillis(500), 2, 3, 9),
                     () -> 1_700_000_000_250L));
