@@ -295,6 +295,14 @@ public final class Model {
         return affinity ? HashFields.SOURCE_ADDRESS : listener.hash();
     }
 
+    /** Returns the IDs of the pools with client affinity. */
+    public List<Integer> affinityPools() {
+        return pools.values().stream()
+                .filter(pool -> pool.affinityTimeout().isPresent())
+                .map(Pool::id)
+                .toList();
+    }
+
     /** Returns a listener's fallback pool. */
     public Optional<Pool> fallbackOf(Listener listener) {
         return listener.fallback().flatMap(this::pool);

@@ -2,6 +2,7 @@ package io.quorumlb.ovs.install;
 
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.CopyKind;
+import io.quorumlb.ovs.connection.StoredClient;
 import io.quorumlb.ovs.connection.StoredEntry;
 import java.util.BitSet;
 import java.util.List;
@@ -25,8 +26,27 @@ public final class TableMerge {
         this.tag = tag;
     }
 
-    /** Returns the entries of one part that another switch needs: those of established connections. */
-    public static List<ConnectionEntry> established(ConnectionTable table, int part) throws DatapathException {
+    /**
+     * Returns the number of parts in a transfer: those of the table, then one with the clients of each pool.
+     *
+     * @param pools the IDs of the pools with client affinity
+     */
+    public static int parts(ConnectionTable table, List<Integer> pools) throws DatapathException {
+        return table.parts() + pools.size();
+    }
+
+    /** Returns the entries of one of the {@link #parts} that another switch needs. */
+    public static List<ConnectionEntry> read(ConnectionTable table, List<Integer> pools, int part)
+            throws DatapathException {
+        int pool = part - table.parts();
+        return pool < 0
+                ? established(table, part)
+                : table.clients(pools.get(pool)).stream()
+                        .map(StoredClient::entry)
+                        .toList();
+    }
+
+    private static List<ConnectionEntry> established(ConnectionTable table, int part) throws DatapathException {
         return table.read(part).stream()
                 .map(StoredEntry::entry)
                 .filter(entry -> entry.is(ConnectionEntry.ESTABLISHED) && !entry.is(ConnectionEntry.CLOSED))
@@ -52,8 +72,9 @@ public final class TableMerge {
     /** Writes some of the other switch's entries. */
     public void write(List<ConnectionEntry> entries) throws DatapathException {
         Map<Boolean, List<ConnectionEntry>> byConflict = entries.stream()
-                .collect(Collectors.partitioningBy(entry ->
-                        carriedConnections.get(connectionHash(entry)) && !carriedEntries.get(entryHash(entry))));
+                .collect(Collectors.partitioningBy(entry -> !entry.isClient()
+                        && carriedConnections.get(connectionHash(entry))
+                        && !carriedEntries.get(entryHash(entry))));
         table.receive(tag, CopyKind.OPEN, byConflict.getOrDefault(true, List.of()));
         table.restore(tag, byConflict.getOrDefault(false, List.of()));
     }

@@ -18,6 +18,7 @@ final class SimTableTransfer {
     private final int life;
     private final int peerLife;
     private final TableState peerTable;
+    private final List<Integer> pools;
     private final TableMerge merge;
     private long entries;
 
@@ -35,6 +36,7 @@ final class SimTableTransfer {
         this.life = node.life();
         this.peerLife = peer.life();
         this.peerTable = peer.state().datapath().table();
+        this.pools = peer.state().cluster().model().affinityPools();
         this.merge = new TableMerge(node.ovs.connections(), pull.replication().tag());
     }
 
@@ -48,12 +50,12 @@ final class SimTableTransfer {
     }
 
     private void transfer(int part) throws DatapathException {
-        if (part == peer.ovs.connections().parts()) {
+        if (part == TableMerge.parts(peer.ovs.connections(), pools)) {
             boolean complete = peer.state().datapath().table().isCompleteSince(peerTable);
             node.deliver(life, new NodeEvent.TableTransferred(pull.number(), entries, complete));
             return;
         }
-        List<ConnectionEntry> read = TableMerge.established(peer.ovs.connections(), part);
+        List<ConnectionEntry> read = TableMerge.read(peer.ovs.connections(), pools, part);
         entries += read.size();
         later(() -> {
             merge.write(read);

@@ -35,15 +35,18 @@ public final class TableSender implements Consumer<ServerCallStreamObserver<List
     private final Semaphore transfers = new Semaphore(TRANSFERS_MAX, true);
     private final ConnectionTable table;
     private final Supplier<TableState> state;
+    private final Supplier<List<Integer>> affinityPools;
 
     /**
      * Creates the sender.
      *
      * @param state supplies the core's current knowledge of the table
+     * @param affinityPools supplies the IDs of the pools with client affinity
      */
-    public TableSender(ConnectionTable table, Supplier<TableState> state) {
+    public TableSender(ConnectionTable table, Supplier<TableState> state, Supplier<List<Integer>> affinityPools) {
         this.table = table;
         this.state = state;
+        this.affinityPools = affinityPools;
     }
 
     /** Sends the table on the calling thread. Throws StatusRuntimeException if it cannot. */
@@ -71,10 +74,11 @@ public final class TableSender implements Consumer<ServerCallStreamObserver<List
     private void sendParts(ServerCallStreamObserver<ListConnectionsResponse> response)
             throws DatapathException, InterruptedException {
         TableState before = state.get();
-        int parts = table.parts();
+        List<Integer> pools = affinityPools.get();
+        int parts = TableMerge.parts(table, pools);
         for (int part = 0; part < parts; part++) {
             long start = System.nanoTime();
-            List<ConnectionEntry> entries = TableMerge.established(table, part);
+            List<ConnectionEntry> entries = TableMerge.read(table, pools, part);
             long end = System.nanoTime();
             // An empty part gets a message too, which shows the peer that the transfer progresses.
             for (int first = 0; first == 0 || first < entries.size(); first += ENTRIES_PER_MESSAGE) {

@@ -165,7 +165,10 @@ public final class Controller {
                         examiner,
                         () -> MembershipCodec.toWire(state()),
                         peerStatistics,
-                        new TableSender(connections, () -> state().datapath().table())));
+                        new TableSender(
+                                connections,
+                                () -> state().datapath().table(),
+                                () -> state().cluster().model().affinityPools())));
     }
 
     /** Creates the metrics. The caller closes them. */

@@ -72,7 +72,7 @@ class TableTransferTest {
                 -1,
                 Long.MIN_VALUE);
         List<ConnectionEntry> mixed = List.of(tcp(1, 5), udp, tcp(2, ESTABLISHED | CLOSED | 5));
-        peer.connections = new TableSender(new FakeTable(List.of(many, List.of(), mixed)), () -> COMPLETE);
+        peer.connections = new TableSender(new FakeTable(List.of(many, List.of(), mixed)), () -> COMPLETE, List::of);
         var own = new FakeTable(List.of());
 
         assertEquals(new NodeEvent.TableTransferred(NUMBER, many.size() + 1, true), pull(own));
@@ -83,9 +83,30 @@ class TableTransferTest {
     }
 
     @Test
+    void clientEntriesOfEachPoolWithAffinityArrive() {
+        var theirs = new FakeTable(List.of(List.of())) {
+            @Override
+            public List<StoredClient> clients(int pool) {
+                return List.of(new StoredClient(ConnectionEntry.ofClient(pool, IpAddress.parse("2001:db8::7"), 5), 1));
+            }
+        };
+        peer.connections = new TableSender(theirs, () -> COMPLETE, () -> List.of(3, 8));
+        List<Integer> pools = new ArrayList<>();
+        var own = new FakeTable(List.of()) {
+            @Override
+            public void receive(long tag, CopyKind kind, List<ConnectionEntry> entries) {
+                entries.stream().filter(_ -> kind == CopyKind.CLIENT).forEach(entry -> pools.add(entry.pool()));
+            }
+        };
+
+        assertEquals(new NodeEvent.TableTransferred(NUMBER, 2, true), pull(own));
+        assertEquals(List.of(3, 8), pools);
+    }
+
+    @Test
     void completePeerOverridesOnlyTheCarriedEntriesThatDiffer() {
         List<ConnectionEntry> theirs = List.of(tcp(1, ESTABLISHED | 5), tcp(2, ESTABLISHED | 5));
-        peer.connections = new TableSender(new FakeTable(List.of(theirs)), () -> COMPLETE);
+        peer.connections = new TableSender(new FakeTable(List.of(theirs)), () -> COMPLETE, List::of);
         var own = new FakeTable(List.of(List.of(tcp(1, ESTABLISHED | CARRIED | 5), tcp(2, ESTABLISHED | CARRIED | 6))));
 
         assertInstanceOf(NodeEvent.TableTransferred.class, pull(own));
@@ -98,7 +119,7 @@ class TableTransferTest {
     void peerThatHadAGapDuringTheTransferIsNotComplete() {
         var revision = new AtomicLong();
         peer.connections = new TableSender(
-                new FakeTable(List.of(entries(1))), () -> COMPLETE.withRevision(revision.incrementAndGet()));
+                new FakeTable(List.of(entries(1))), () -> COMPLETE.withRevision(revision.incrementAndGet()), List::of);
 
         assertEquals(new NodeEvent.TableTransferred(NUMBER, 1, false), pull(new FakeTable(List.of())));
     }
@@ -107,7 +128,7 @@ class TableTransferTest {
     void senderReadsNoFurtherAheadThanTheReceiverAllows() {
         List<ConnectionEntry> part = entries(20_000);
         var theirs = new FakeTable(IntStream.range(0, 100).mapToObj(_ -> part).toList());
-        peer.connections = new TableSender(theirs, () -> COMPLETE);
+        peer.connections = new TableSender(theirs, () -> COMPLETE, List::of);
         var stalled = new FakeTable(List.of()) {
             @Override
             public void receive(long tag, CopyKind kind, List<ConnectionEntry> entries) throws DatapathException {
@@ -131,7 +152,7 @@ class TableTransferTest {
                 return 2;
             }
         };
-        peer.connections = new TableSender(theirs, () -> COMPLETE);
+        peer.connections = new TableSender(theirs, () -> COMPLETE, List::of);
 
         assertEquals("cannot list part 1", failure(pull(new FakeTable(List.of()))));
     }
@@ -146,7 +167,7 @@ class TableTransferTest {
     @Test
     void nodeOfAnotherClusterGetsNoEntry() {
         var theirs = new FakeTable(List.of(entries(1)));
-        peer.connections = new TableSender(theirs, () -> COMPLETE);
+        peer.connections = new TableSender(theirs, () -> COMPLETE, List::of);
 
         String reason = failure(pull(LoopbackPeer.settings("other", N1, List.of(N1, N2)), new FakeTable(List.of())));
 
