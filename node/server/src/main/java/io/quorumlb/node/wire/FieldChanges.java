@@ -5,16 +5,19 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
+import io.quorumlb.consensus.model.PoolTimeout;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.net.SecretHeaders;
 import io.quorumlb.proto.v1.FieldChange;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Pool;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -85,27 +88,41 @@ public final class FieldChanges {
     }
 
     private static String text(Message message, FieldDescriptor field, Object value) {
-        if (message instanceof Pool pool
-                && field.getNumber() == Pool.FORWARDING_FIELD_NUMBER
-                && !pool.getName().isEmpty()) {
-            // The default mode is unset on the wire, but a pool never lacks one.
-            return WireEnums.FORWARDING
-                    .fromWire("forwarding", pool.getForwarding())
-                    .label();
-        }
-        if (message instanceof Pool pool
-                && field.getNumber() == Pool.ON_FAILURE_FIELD_NUMBER
-                && !pool.getName().isEmpty()) {
-            return WireEnums.ON_FAILURE
-                    .fromWire("on_failure", pool.getOnFailure())
-                    .name()
-                    .toLowerCase(Locale.ROOT);
+        if (message instanceof Pool pool && !pool.getName().isEmpty()) {
+            Optional<String> effective = effective(pool, field);
+            if (effective.isPresent()) {
+                return effective.get();
+            }
         }
         // For a field without presence, the default value means unset: port 0 is no port.
         boolean set = field.hasPresence()
                 ? message.hasField(field)
                 : field.isRepeated() || !value.equals(field.getDefaultValue());
         return set ? text(value) : "";
+    }
+
+    /** Returns the value of a field whose default is unset on the wire, although a pool never lacks it. */
+    private static Optional<String> effective(Pool pool, FieldDescriptor field) {
+        return switch (field.getNumber()) {
+            case Pool.FORWARDING_FIELD_NUMBER ->
+                Optional.of(WireEnums.FORWARDING
+                        .fromWire("forwarding", pool.getForwarding())
+                        .label());
+            case Pool.ON_FAILURE_FIELD_NUMBER ->
+                Optional.of(WireEnums.ON_FAILURE
+                        .fromWire("on_failure", pool.getOnFailure())
+                        .name()
+                        .toLowerCase(Locale.ROOT));
+            case Pool.TCP_IDLE_TIMEOUT_MILLIS_FIELD_NUMBER ->
+                Optional.of(millis(pool.getTcpIdleTimeoutMillis(), PoolTimeout.TCP_IDLE_DEFAULT));
+            case Pool.UDP_IDLE_TIMEOUT_MILLIS_FIELD_NUMBER ->
+                Optional.of(millis(pool.getUdpIdleTimeoutMillis(), PoolTimeout.UDP_IDLE_DEFAULT));
+            default -> Optional.empty();
+        };
+    }
+
+    private static String millis(int value, Duration defaultValue) {
+        return Long.toString(value == 0 ? defaultValue.toMillis() : value);
     }
 
     private static String text(Object value) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Status.Code;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.wire.EntryCodec;
+import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.net.SecretHeaders;
 import io.quorumlb.proto.v1.LogEntry;
 import io.quorumlb.proto.v1.Member;
@@ -24,6 +25,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Masked updates of pools and members through the API. */
 @Tag("slow")
@@ -105,6 +108,45 @@ class UpdateHandlerTest {
                 writes().getLast().getUpdatePool().getUpdateMask().getPathsList());
         var _ = call(cluster.node.channel, "Undo", "revision: " + response.getRevision());
         assertEquals(before, pool());
+    }
+
+    @Test
+    void timeoutsNeedLevelTwoAndAreUnsetAtTheirDefaults() throws InterruptedException {
+        String values =
+                "tcp_idle_timeout_millis: 86400000 udp_idle_timeout_millis: 60000 affinity_timeout_millis: 1000";
+        String paths = "tcp_idle_timeout_millis,udp_idle_timeout_millis,affinity_timeout_millis";
+        raiseLevel();
+        Pool before = pool();
+        var response = updatePool(values, paths, "");
+        assertEquals(2, FeatureLevels.required(writes().getLast()));
+        assertEquals(
+                List.of("tcp_idle_timeout_millis 3600000 -> 86400000", "affinity_timeout_millis (none) -> 1000"),
+                details(response.getChangesList()));
+        assertEquals(
+                before.toBuilder()
+                        .setTcpIdleTimeoutMillis(86_400_000)
+                        .setAffinityTimeoutMillis(1000)
+                        .build(),
+                pool());
+        var _ = call(cluster.node.channel, "Undo", "revision: " + response.getRevision());
+        assertEquals(before, pool());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "tcp_idle_timeout | 9000 | 9s is invalid: use whole seconds in 10s..24h, or 0 for the default",
+                "udp_idle_timeout | 86401000 | 86401s is invalid: use whole seconds in 10s..24h",
+                "udp_idle_timeout | 4294967295 | 4294967295ms is invalid",
+                "affinity_timeout | 1500 | 1500ms is invalid: use whole seconds in 1s..18h, or 0 to turn it off",
+                "affinity_timeout | 64801000 | 64801s is invalid"
+            })
+    void invalidTimeoutIsRejectedWithItsLimits(String field, long millis, String message) {
+        refused(
+                Code.INVALID_ARGUMENT,
+                field + " " + message,
+                () -> updatePool("%s_millis: %d".formatted(field, millis), field + "_millis", ""));
     }
 
     @Test
