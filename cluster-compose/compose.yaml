@@ -13,7 +13,7 @@ x-start-caches: &start-caches ./.state/start-caches:/var/cache/quorumlb:ro
 x-node: &node
   image: quorumlb/node
   pull_policy: never
-  cap_add: [NET_ADMIN, NET_RAW]
+  cap_add: [NET_ADMIN, NET_RAW, SYS_PTRACE] # the last is for node/enlarge-buffers
   devices: [/dev/net/tun]
   tmpfs: [/run, /var/log]
   stop_grace_period: 20s

@@ -13,7 +13,7 @@ x-node: &node
   image: quorumlb/node
   pull_policy: never
   labels: {quorumlb.layout: flat}
-  cap_add: [NET_ADMIN, NET_RAW]
+  cap_add: [NET_ADMIN, NET_RAW, SYS_PTRACE] # the last is for node/enlarge-buffers
   devices: [/dev/net/tun]
   tmpfs: [/run, /var/log]
   stop_grace_period: 20s
