@@ -1,34 +1,41 @@
 package io.quorumlb.linux;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Objects;
+import java.time.Duration;
 
 /**
- * The conntrack sysctls that handovers and shared member ports need on the kernel datapath, where conntrack sees only
- * the client's side of a connection. They apply to the whole network namespace.
+ * The conntrack sysctls that the kernel datapath needs, where conntrack sees only one side of most connections. They
+ * apply to the whole network namespace. Timeouts are in seconds.
  */
 public enum ConntrackSysctl {
     /** Lets conntrack pick up a connection whose handshake it has not seen. */
-    TCP_LOOSE("net.netfilter.nf_conntrack_tcp_loose", 1),
+    TCP_LOOSE("nf_conntrack_tcp_loose", 1, 1),
+    /** The idle timeout of a one-sided connection: at least one day, as on the userspace datapath. */
+    TCP_TIMEOUT_UNACKNOWLEDGED("nf_conntrack_tcp_timeout_unacknowledged", 300, 86_400),
     /**
-     * The idle timeout of a one-sided connection, in seconds: one day, as on the userspace datapath. The default is
-     * 300.
+     * Applies instead after three equal segments, such as keepalives or repeated copies, and on recent kernels to every
+     * one-sided connection.
      */
-    TCP_TIMEOUT_UNACKNOWLEDGED("net.netfilter.nf_conntrack_tcp_timeout_unacknowledged", 86_400);
+    TCP_TIMEOUT_MAX_RETRANS("nf_conntrack_tcp_timeout_max_retrans", 300, 86_400),
+    /** The upper bound of both. */
+    TCP_TIMEOUT_ESTABLISHED("nf_conntrack_tcp_timeout_established", 432_000, 0),
+    /** The idle timeout of a one-sided or short UDP flow. */
+    UDP_TIMEOUT("nf_conntrack_udp_timeout", 30, 0),
+    /** The idle timeout of other UDP flows. */
+    UDP_TIMEOUT_STREAM("nf_conntrack_udp_timeout_stream", 120, 0);
 
     /** The directory of the sysctls of this process's network namespace. */
     public static final Path ROOT = Path.of("/proc/sys");
 
     private final String key;
-    private final long minimum;
+    private final long linuxDefault;
+    private final long floor;
 
-    ConntrackSysctl(String key, long minimum) {
-        this.key = key;
-        this.minimum = minimum;
+    ConntrackSysctl(String name, long linuxDefault, long floor) {
+        this.key = "net.netfilter." + name;
+        this.linuxDefault = linuxDefault;
+        this.floor = floor;
     }
 
     /** Returns the name that {@code sysctl} takes. */
@@ -36,9 +43,19 @@ public enum ConntrackSysctl {
         return key;
     }
 
-    /** Returns the lowest value that works. */
-    public long minimum() {
-        return minimum;
+    /** Returns the lowest value with which idle TCP and UDP entries last for the given times; 0 if any value works. */
+    public long minimum(Duration tcp, Duration udp) {
+        return switch (this) {
+            case TCP_LOOSE -> floor;
+            case TCP_TIMEOUT_UNACKNOWLEDGED, TCP_TIMEOUT_MAX_RETRANS, TCP_TIMEOUT_ESTABLISHED ->
+                Math.max(floor, tcp.toSeconds());
+            case UDP_TIMEOUT, UDP_TIMEOUT_STREAM -> udp.toSeconds();
+        };
+    }
+
+    /** Returns the value on a node whose pools require nothing, unless an operator has changed it. */
+    public long usual() {
+        return Math.max(linuxDefault, floor);
     }
 
     /**
@@ -48,29 +65,15 @@ public enum ConntrackSysctl {
      * @throws IOException if it cannot be read, for example because {@code nf_conntrack} is not loaded
      */
     public long read(Path root) throws IOException {
-        String text;
-        // A numeric sysctl must be read in one call. Files.readString starts with a single byte and gets only the first
-        // digit.
-        try (BufferedReader reader = Files.newBufferedReader(file(root))) {
-            text = Objects.requireNonNullElse(reader.readLine(), "").strip();
-        }
-        try {
-            return Long.parseLong(text);
-        } catch (NumberFormatException e) {
-            throw new IOException("%s is '%s', expected a number".formatted(key, text), e);
-        }
+        return Sysctls.read(root, key);
     }
 
     /**
-     * Sets the value to the minimum.
+     * Sets the value.
      *
      * @throws IOException if the process lacks {@code CAP_NET_ADMIN}, or the directory is mounted read-only
      */
-    public void setToMinimum(Path root) throws IOException {
-        Files.writeString(file(root), minimum + "\n", StandardOpenOption.WRITE);
-    }
-
-    private Path file(Path root) {
-        return root.resolve(key.replace('.', '/'));
+    public void write(Path root, long value) throws IOException {
+        Sysctls.write(root, key, value);
     }
 }

@@ -36,6 +36,7 @@ final class Netlink {
     private static final int SOCK_RAW = 3;
     private static final int SOCK_CLOEXEC = 0x80000;
     private static final int NETLINK_ROUTE = 0;
+    private static final int NETLINK_SOCK_DIAG = 4;
     private static final int NETLINK_NETFILTER = 12;
     private static final int NETLINK_GENERIC = 16;
     private static final int SOL_SOCKET = 1;
@@ -66,6 +67,11 @@ final class Netlink {
     /** Opens a generic netlink socket (linux/genetlink.h) with a receive timeout of one second. */
     static int openGeneric() throws LinuxException {
         return open(NETLINK_GENERIC);
+    }
+
+    /** Opens a socket diagnostics socket (sock_diag(7)) with a receive timeout of one second. */
+    static int openSocketDiagnostics() throws LinuxException {
+        return open(NETLINK_SOCK_DIAG);
     }
 
     private static int open(int protocol) throws LinuxException {

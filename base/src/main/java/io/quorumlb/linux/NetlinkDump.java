@@ -31,7 +31,11 @@ final class NetlinkDump {
      * @throws LinuxException with EBUSY if concurrent changes interrupt every attempt
      */
     static List<MemorySegment> read(String operation, NetlinkBatch request) throws LinuxException {
-        int socket = Netlink.open();
+        return read(operation, request, Netlink.open());
+    }
+
+    /** Sends the request on a socket of another netlink family, and closes that socket. */
+    static List<MemorySegment> read(String operation, NetlinkBatch request, int socket) throws LinuxException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(Netlink.RECEIVE_BYTES, 8);
             return read(operation, new Exchange() {

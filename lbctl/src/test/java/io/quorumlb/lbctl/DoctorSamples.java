@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl;
 
 import io.quorumlb.proto.v1.DiagnoseResponse;
+import io.quorumlb.proto.v1.DoctorNote;
 import io.quorumlb.proto.v1.Finding;
 import io.quorumlb.proto.v1.FindingSeverity;
 import io.quorumlb.proto.v1.UnexaminedNode;
@@ -47,6 +48,12 @@ final class DoctorSamples {
 
     static DiagnoseResponse healthy() {
         return DiagnoseResponse.newBuilder().setAnsweredBy("n1").build();
+    }
+
+    static DiagnoseResponse noted() {
+        return healthy().toBuilder()
+                .addNotes(DoctorNote.newBuilder().setNode("n2").setText("a sysctl is raised"))
+                .build();
     }
 
     static DiagnoseResponse halfExamined() {

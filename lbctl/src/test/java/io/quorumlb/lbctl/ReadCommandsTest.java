@@ -86,6 +86,7 @@ class ReadCommandsTest {
                 Arguments.of(TRACE, "TracePacket", TrafficSamples.halfTraced(), ExitCode.UNKNOWN, "half-traced.txt"),
                 Arguments.of("doctor", "Diagnose", DoctorSamples.ill(), ExitCode.FAILURE, "ill.txt"),
                 Arguments.of("doctor", "Diagnose", DoctorSamples.healthy(), ExitCode.SUCCESS, "healthy.txt"),
+                Arguments.of("doctor", "Diagnose", DoctorSamples.noted(), ExitCode.SUCCESS, "noted.txt"),
                 Arguments.of(
                         "doctor", "Diagnose", DoctorSamples.halfExamined(), ExitCode.UNKNOWN, "half-examined.txt"));
     }

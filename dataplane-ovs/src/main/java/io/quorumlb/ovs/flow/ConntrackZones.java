@@ -2,6 +2,7 @@ package io.quorumlb.ovs.flow;
 
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The conntrack zones that a node uses. Zones are local to a switch and appear in no message between nodes, so the
@@ -59,6 +60,21 @@ public sealed interface ConntrackZones {
         int first = (replies() - SHARDS) / SHARDS * SHARDS;
         return IntStream.range(first, first + (datapath == DatapathType.NETDEV ? SHARDS : 1))
                 .boxed()
+                .toList();
+    }
+
+    /** Returns the zones whose entries must last for the pools' idle timeouts. */
+    default List<Integer> connections(DatapathType datapath) {
+        return Stream.concat(table(datapath).stream(), Stream.of(replies(), memberSide(), clientSide()))
+                .toList();
+    }
+
+    /** Returns the zones that are reserved for the alignment of the table and hold no entries. */
+    default List<Integer> spare() {
+        List<Integer> used = table(DatapathType.NETDEV);
+        return IntStream.range(replies() - 2 * SHARDS + 1, replies())
+                .boxed()
+                .filter(zone -> !used.contains(zone))
                 .toList();
     }
 

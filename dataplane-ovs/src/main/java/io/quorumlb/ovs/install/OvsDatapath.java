@@ -74,6 +74,7 @@ public final class OvsDatapath implements Datapath {
     private boolean learnsClients;
 
     private volatile boolean closed;
+    private volatile Runnable beforeInstall = () -> {};
 
     /**
      * Creates the datapath without connecting.
@@ -122,6 +123,12 @@ public final class OvsDatapath implements Datapath {
                 bridge.timeout(),
                 bridge.echoTimeout(),
                 new SwitchWatcher(this::onExternalChange, watcher.onDisconnect()));
+    }
+
+    /** Sets an action that runs before each change of the flows, on the caller's thread. Returns this datapath. */
+    public OvsDatapath beforeInstall(Runnable action) {
+        beforeInstall = action;
+        return this;
     }
 
     /** Coalesces external changes into one notification until the next full dump. */
@@ -222,6 +229,7 @@ public final class OvsDatapath implements Datapath {
         if (delta.isEmpty()) {
             return;
         }
+        beforeInstall.run();
         lock();
         try {
             OpenFlowConnection open = connect();

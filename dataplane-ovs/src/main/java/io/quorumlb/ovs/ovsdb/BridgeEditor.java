@@ -11,21 +11,16 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.JsonNode;
 
 /** Reads and changes the OVSDB configuration of a switch and one of its bridges. Calls block. Not thread-safe. */
 public final class BridgeEditor implements AutoCloseable {
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-
     private final OvsdbTransactor client;
     private final String bridge;
-    private final Duration timeout;
 
-    private BridgeEditor(OvsdbTransactor client, String bridge, Duration timeout) {
+    private BridgeEditor(OvsdbTransactor client, String bridge) {
         this.client = client;
         this.bridge = bridge;
-        this.timeout = timeout;
     }
 
     /**
@@ -37,15 +32,15 @@ public final class BridgeEditor implements AutoCloseable {
      * @throws IOException if the connection fails
      */
     public static BridgeEditor open(Path socket, String bridge, Duration timeout) throws IOException {
-        return new BridgeEditor(OvsdbTransactor.open(socket, timeout), bridge, timeout);
+        return new BridgeEditor(OvsdbTransactor.open(socket, timeout), bridge);
     }
 
     /** Returns the current configuration. */
     public SwitchLayout read() throws IOException {
         JsonNode results = rows();
         JsonNode root = results.path(0).path("rows").path(0);
-        Map<String, JsonNode> ports = byId(results.path(2));
-        Map<String, JsonNode> interfaces = byId(results.path(3));
+        Map<String, JsonNode> ports = OvsdbValues.byId(results.path(2));
+        Map<String, JsonNode> interfaces = OvsdbValues.byId(results.path(3));
         Optional<SwitchLayout.Bridge> found = Optional.of(
                         results.path(1).path("rows").path(0))
                 .filter(JsonNode::isObject)
@@ -89,12 +84,6 @@ public final class BridgeEditor implements AutoCloseable {
                 .operations());
     }
 
-    private static Map<String, JsonNode> byId(JsonNode result) {
-        Map<String, JsonNode> rows = new TreeMap<>();
-        result.path("rows").forEach(row -> rows.put(row.path("_uuid").path(1).asString(""), row));
-        return rows;
-    }
-
     private static SwitchLayout.Bridge bridge(
             JsonNode row, Map<String, JsonNode> ports, Map<String, JsonNode> interfaces) {
         SortedMap<String, SwitchLayout.Port> found = new TreeMap<>();
@@ -131,40 +120,16 @@ public final class BridgeEditor implements AutoCloseable {
         SortedMap<String, String> ids = ids();
         var transaction = new OvsdbTransaction();
         changes.forEach(change -> transaction.add(bridge, ids, change));
-        JsonNode results = client.transact(transaction.incrementNextConfig().operations());
-        long nextConfig = results.path(results.size() - 1)
-                .path("rows")
-                .path(0)
-                .path("next_cfg")
-                .asLong(0);
-        long start = System.nanoTime();
-        while (currentConfig() < nextConfig) {
-            if (System.nanoTime() - start > timeout.toNanos()) {
-                throw new IOException(
-                        "the switch did not apply its new configuration within %d s; is ovs-vswitchd running?"
-                                .formatted(timeout.toSeconds()));
-            }
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-        }
+        client.apply(transaction);
     }
 
     /** Returns the UUIDs of all ports by name, and the bridge's UUID under the empty name. */
     private SortedMap<String, String> ids() throws IOException {
         JsonNode results = rows();
         SortedMap<String, String> ids = new TreeMap<>();
-        byId(results.path(2)).forEach((id, port) -> ids.put(OvsdbValues.text(port, "name"), id));
-        byId(results.path(1)).keySet().forEach(id -> ids.put("", id));
+        OvsdbValues.byId(results.path(2)).forEach((id, port) -> ids.put(OvsdbValues.text(port, "name"), id));
+        OvsdbValues.byId(results.path(1)).keySet().forEach(id -> ids.put("", id));
         return ids;
-    }
-
-    private long currentConfig() throws IOException {
-        return client.transact(
-                        new OvsdbTransaction().select(OvsdbTransaction.SWITCH).operations())
-                .path(0)
-                .path("rows")
-                .path(0)
-                .path("cur_cfg")
-                .asLong(0);
     }
 
     @Override

@@ -118,7 +118,7 @@ final class OvsdbTransaction {
     }
 
     /** Adds an insert and returns a reference to the new row. */
-    private JsonNode insert(String table, ObjectNode row) {
+    JsonNode insert(String table, ObjectNode row) {
         String name = "row" + ++names;
         ObjectNode operation =
                 operations.addObject().put("op", INSERT).put("table", table).put("uuid-name", name);
@@ -131,7 +131,8 @@ final class OvsdbTransaction {
         mutate(onAll("mutate", SWITCH), column, INSERT, map(new TreeMap<>(Map.of(name, value))));
     }
 
-    private ObjectNode onAll(String operation, String table) {
+    /** Adds an operation on all rows of a table. */
+    ObjectNode onAll(String operation, String table) {
         ObjectNode node = operations.addObject().put("op", operation).put("table", table);
         node.putArray("where");
         return node;
@@ -143,7 +144,15 @@ final class OvsdbTransaction {
         return node;
     }
 
-    private static void mutate(ObjectNode operation, String column, String mutator, JsonNode value) {
+    /** Adds an operation on the row with a UUID. */
+    ObjectNode onRow(String operation, String table, String id) {
+        ObjectNode node = onAll(operation, table);
+        node.withArray("where").addArray().add("_uuid").add("==").add(reference("uuid", id));
+        return node;
+    }
+
+    /** Sets the mutation of a {@code mutate} operation. */
+    static void mutate(ObjectNode operation, String column, String mutator, JsonNode value) {
         operation.putArray("mutations").addArray().add(column).add(mutator).add(value);
     }
 

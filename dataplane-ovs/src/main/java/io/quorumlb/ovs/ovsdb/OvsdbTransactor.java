@@ -27,6 +27,7 @@ final class OvsdbTransactor implements AutoCloseable {
             .build();
 
     private static final String DATABASE = "Open_vSwitch";
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final Path socket;
     private final Duration timeout;
@@ -88,6 +89,38 @@ final class OvsdbTransactor implements AutoCloseable {
         } finally {
             watchdog.interrupt();
         }
+    }
+
+    /**
+     * Runs a transaction and waits until ovs-vswitchd has acted on it.
+     *
+     * @throws IOException if the database rejects it, or ovs-vswitchd does not apply it in time
+     */
+    void apply(OvsdbTransaction transaction) throws IOException {
+        JsonNode results = transact(transaction.incrementNextConfig().operations());
+        long nextConfig = results.path(results.size() - 1)
+                .path("rows")
+                .path(0)
+                .path("next_cfg")
+                .asLong(0);
+        long start = System.nanoTime();
+        while (currentConfig() < nextConfig) {
+            if (System.nanoTime() - start > timeout.toNanos()) {
+                throw new IOException(
+                        "the switch did not apply its new configuration within %d s; is ovs-vswitchd running?"
+                                .formatted(timeout.toSeconds()));
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+
+    private long currentConfig() throws IOException {
+        return transact(new OvsdbTransaction().select(OvsdbTransaction.SWITCH).operations())
+                .path(0)
+                .path("rows")
+                .path(0)
+                .path("cur_cfg")
+                .asLong(0);
     }
 
     private void closeOnTimeout() {

@@ -2,6 +2,7 @@ package io.quorumlb.ovs.ovsdb;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -68,6 +69,13 @@ final class OvsdbValues {
             pairs.put(string(pair.path(0), column), string(pair.path(1), column));
         }
         return pairs;
+    }
+
+    /** Returns the rows in the result of a select, by UUID. */
+    static Map<String, JsonNode> byId(JsonNode result) {
+        Map<String, JsonNode> rows = new TreeMap<>();
+        result.path("rows").forEach(row -> rows.put(row.path("_uuid").path(1).asString(""), row));
+        return rows;
     }
 
     private static Optional<JsonNode> first(JsonNode row, String column) {

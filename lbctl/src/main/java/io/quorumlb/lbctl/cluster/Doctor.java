@@ -54,6 +54,7 @@ public final class Doctor implements SessionCommand {
         response.getUnexaminedList()
                 .forEach(node -> page.line(new Cell(
                         "node %s was not checked: %s".formatted(node.getNode(), node.getReason()), Cell.Tone.WARNING)));
+        response.getNotesList().forEach(note -> page.line("note: %s: %s".formatted(note.getNode(), note.getText())));
         MaintenanceText.show(response.getMaintenanceList(), page);
         if (exitCode(response) == ExitCode.SUCCESS) {
             page.line(new Cell("healthy", Cell.Tone.GOOD));

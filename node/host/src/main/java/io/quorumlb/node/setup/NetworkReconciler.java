@@ -3,6 +3,8 @@ package io.quorumlb.node.setup;
 import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.NetworkInterfaces;
+import io.quorumlb.ovs.flow.ConntrackTimeouts;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,14 +19,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Reconciles the host network with the result of setup while the node runs. Each restart of the switch resets part of
  * it, and a reload of the host firewall removes the ingress guard. A network manager can re-create a shared
- * interface or change its MAC address or MTU, which its veth pair must follow. If setup never ran, no interface is touched. On the
- * kernel datapath the conntrack sysctls are reconciled too, with or without setup.
+ * interface or change its MAC address or MTU, which its veth pair must follow. If setup never ran, no interface is touched.
+ * The conntrack sysctls or, on the userspace datapath, the zones' timeouts are reconciled with or without setup.
  */
 public final class NetworkReconciler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkReconciler.class);
@@ -36,6 +39,8 @@ public final class NetworkReconciler implements AutoCloseable {
 
     private final NetworkSettings settings;
     private final Path switchProcess;
+    private final Supplier<ConntrackTimeouts> timeouts;
+    private final ZoneTimeouts zoneTimeouts;
     private final UserspaceIngressGuard guard;
     private final AtomicLong fastUntil = new AtomicLong(System.nanoTime());
     private final Thread thread = Thread.ofVirtual().name("network-care").unstarted(this::run);
@@ -48,15 +53,23 @@ public final class NetworkReconciler implements AutoCloseable {
     /** The PID of the switch whose version is known to be in its database. */
     private String recordedPid = "";
 
-    private NetworkReconciler(NetworkSettings settings) {
+    private NetworkReconciler(NetworkSettings settings, ConntrackZones zones, Supplier<ConntrackTimeouts> timeouts) {
+        this.timeouts = timeouts;
+        this.zoneTimeouts = new ZoneTimeouts(settings, zones, timeouts);
         this.settings = settings;
         this.switchProcess = settings.rundir().resolve("ovs-vswitchd.pid");
         this.guard = new UserspaceIngressGuard(settings);
     }
 
-    /** Starts reconciling every two seconds. */
-    public static NetworkReconciler start(NetworkSettings settings) {
-        var reconciler = new NetworkReconciler(settings);
+    /**
+     * Starts reconciling every two seconds.
+     *
+     * @param zones the node's conntrack zones
+     * @param timeouts supplies the timeouts that the pools require
+     */
+    public static NetworkReconciler start(
+            NetworkSettings settings, ConntrackZones zones, Supplier<ConntrackTimeouts> timeouts) {
+        var reconciler = new NetworkReconciler(settings, zones, timeouts);
         reconciler.thread.start();
         return reconciler;
     }
@@ -65,6 +78,21 @@ public final class NetworkReconciler implements AutoCloseable {
     public void pollFaster() {
         fastUntil.set(System.nanoTime() + FAST_DURATION.toNanos());
         LockSupport.unpark(thread);
+    }
+
+    /**
+     * Brings the zones' timeouts up to date before flows are installed, because an entry keeps the timeouts with which
+     * it was created. Blocks only if the timeouts or the switch process have changed. Thread-safe.
+     */
+    public void updateZoneTimeouts() {
+        if (settings.datapathType() == DatapathType.NETDEV) {
+            zoneTimeouts.update();
+        }
+    }
+
+    /** Returns the reason why the zones lack the required timeouts; empty if they have them. Thread-safe. */
+    public Optional<String> zoneTimeoutError() {
+        return zoneTimeouts.error();
     }
 
     private void run() {
@@ -77,8 +105,9 @@ public final class NetworkReconciler implements AutoCloseable {
 
     private void reconcile() {
         if (settings.datapathType() == DatapathType.SYSTEM) {
+            ConntrackTimeouts required = timeouts.get();
             for (ConntrackSysctl sysctl : ConntrackSysctl.values()) {
-                ensure(sysctl.key(), () -> belowMinimum(sysctl), () -> sysctl.setToMinimum(ConntrackSysctl.ROOT));
+                raise(sysctl, sysctl.minimum(required.tcp(), required.udp()));
             }
         }
         boolean setUp = false;
@@ -102,6 +131,9 @@ public final class NetworkReconciler implements AutoCloseable {
         if (setUp || !sharedSetUp.isEmpty()) {
             ensure("ingress guard", () -> guard.loaded() ? "" : "was missing", guard::load);
             ensure("switch version", this::unknownVersion, this::recordVersion);
+        }
+        if (settings.datapathType() == DatapathType.NETDEV) {
+            zoneTimeouts.audit();
         }
     }
 
@@ -148,9 +180,14 @@ public final class NetworkReconciler implements AutoCloseable {
     }
 
     /** A higher value is the operator's choice and stays. */
-    private static String belowMinimum(ConntrackSysctl sysctl) throws IOException {
-        long value = sysctl.read(ConntrackSysctl.ROOT);
-        return value < sysctl.minimum() ? "was %d, below %d".formatted(value, sysctl.minimum()) : "";
+    private void raise(ConntrackSysctl sysctl, long minimum) {
+        ensure(
+                sysctl.key(),
+                () -> {
+                    long value = sysctl.read(ConntrackSysctl.ROOT);
+                    return value < minimum ? "was %d, below %d".formatted(value, minimum) : "";
+                },
+                () -> sysctl.write(ConntrackSysctl.ROOT, minimum));
     }
 
     private interface DriftCheck {

@@ -1,10 +1,13 @@
 package io.quorumlb.node.setup;
 
+import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.linux.InterfaceAddresses;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.Offload;
+import io.quorumlb.linux.ReceiveBuffers;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.install.PortType;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -129,6 +132,15 @@ public final class NetworkSetup {
         settings.shared().forEach(link -> desired.add(link.switchEnd()));
         desired.add(ProbePort.NAME);
         List<SetupTask> tasks = new ArrayList<>(new UndoTasks(settings, configuration).ports(desired));
+        if (settings.datapathType() == DatapathType.NETDEV
+                && settings.portType() == PortType.AF_PACKET
+                && ReceiveBuffers.ownsDefault(ConntrackSysctl.ROOT)) {
+            // Before the ports, because a socket gets its buffer when the switch opens it.
+            tasks.add(new SetupTask(
+                    "%s is at least %d".formatted(ReceiveBuffers.SYSCTL, ReceiveBuffers.BYTES_MIN),
+                    () -> !ReceiveBuffers.canRaiseDefault(ConntrackSysctl.ROOT),
+                    () -> ReceiveBuffers.raiseDefault(ConntrackSysctl.ROOT)));
+        }
         tasks.addAll(inSwitch.bridge());
         if (settings.datapathType() == DatapathType.SYSTEM) {
             tasks.add(new EarlyStartWorkaround(settings, configuration).task());

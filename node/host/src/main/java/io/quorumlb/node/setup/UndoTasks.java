@@ -32,7 +32,7 @@ final class UndoTasks {
     }
 
     /** Returns the tasks that revert everything. */
-    List<SetupTask> all() {
+    List<SetupTask> all() throws IOException {
         List<SetupTask> tasks = new ArrayList<>(ports(List.of()));
         // A setup that was interrupted, or whose port was deleted, has left no record.
         for (SharedLink link : settings.shared()) {
@@ -43,6 +43,7 @@ final class UndoTasks {
                     device::remove));
         }
         tasks.add(new SetupTask("the ingress guard is removed", () -> !IngressGuard.isLoaded(), IngressGuard::remove));
+        ZoneTimeouts.undo(settings).ifPresent(tasks::add);
         SwitchLayout layout = configuration.layout();
         if (layout.bridge()
                 .filter(found -> found.externalIds().containsKey(SwitchTasks.CREATED))

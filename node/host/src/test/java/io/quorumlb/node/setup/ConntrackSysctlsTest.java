@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.ovs.flow.ConntrackTimeouts;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.PortType;
 import io.quorumlb.testing.Namespace;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.Test;
 class ConntrackSysctlsTest {
     private static final String LOOSE = "net.netfilter.nf_conntrack_tcp_loose";
     private static final String TIMEOUT = "net.netfilter.nf_conntrack_tcp_timeout_unacknowledged";
+    private static final String PREFIX = "net.netfilter.nf_conntrack_";
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     /** Runs inside the namespace until its standard input ends. */
@@ -36,7 +40,10 @@ class ConntrackSysctlsTest {
                     PortType.AF_PACKET,
                     List.of(),
                     IpAddress.parse("192.0.2.10"));
-            try (var _ = NetworkReconciler.start(settings)) {
+            try (var _ = NetworkReconciler.start(
+                    settings,
+                    new ConntrackZones.ByPoolId(),
+                    () -> new ConntrackTimeouts(Duration.ofHours(3), Duration.ofSeconds(90)))) {
                 assertEquals(-1, System.in.read());
             }
         }
@@ -46,7 +53,7 @@ class ConntrackSysctlsTest {
     void lowValuesAreRaisedAndHigherOnesKept() throws IOException {
         assumeTrue(Files.exists(Path.of("/proc/sys", LOOSE.replace('.', '/'))), "needs the nf_conntrack module");
         try (var host = new Namespace("sysctl")) {
-            host.run("sysctl", "-qw", LOOSE + "=0", TIMEOUT + "=300");
+            host.run("sysctl", "-qw", LOOSE + "=0", TIMEOUT + "=300", PREFIX + "tcp_timeout_established=600");
             Process node = new ProcessBuilder(host.inside(
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),
@@ -64,6 +71,16 @@ class ConntrackSysctlsTest {
                 // By the second correction, a complete pass has seen the higher timeout.
                 host.run("sysctl", "-qw", LOOSE + "=0");
                 await(host, "1", "432000");
+                assertEquals(
+                        List.of("86400", "10800", "90", "120"),
+                        Stream.of(
+                                        "tcp_timeout_max_retrans",
+                                        "tcp_timeout_established",
+                                        "udp_timeout",
+                                        "udp_timeout_stream")
+                                .map(name ->
+                                        host.run("sysctl", "-n", PREFIX + name).strip())
+                                .toList());
             } finally {
                 node.destroy();
             }

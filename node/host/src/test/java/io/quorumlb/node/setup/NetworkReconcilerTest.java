@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.ovs.flow.ConntrackTimeouts;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.PortType;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
@@ -49,7 +51,8 @@ class NetworkReconcilerTest {
                     List.of(link),
                     IpAddress.parse("192.0.2.10"));
             assertTrue(new NetworkSetup(settings, System.err).apply() > 0);
-            try (var _ = NetworkReconciler.start(settings)) {
+            try (var _ =
+                    NetworkReconciler.start(settings, new ConntrackZones.ByPoolId(), () -> ConntrackTimeouts.NONE)) {
                 System.out.println("ready");
                 assertEquals(-1, System.in.read());
             }

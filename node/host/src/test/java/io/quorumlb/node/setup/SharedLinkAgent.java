@@ -3,6 +3,8 @@ package io.quorumlb.node.setup;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.SharedInterface;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.ovs.flow.ConntrackTimeouts;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.PortType;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
@@ -97,7 +99,8 @@ final class SharedLinkAgent implements AutoCloseable {
             case "check" -> Optional.of(setup.check() == 0 ? "complete" : "pending");
             case "undo" -> Optional.of(setup.undo() == 0 ? "unchanged" : "changed");
             case "reconcile" -> {
-                NetworkReconciler.start(settings).pollFaster();
+                NetworkReconciler.start(settings, new ConntrackZones.ByPoolId(), () -> ConntrackTimeouts.NONE)
+                        .pollFaster();
                 yield Optional.empty();
             }
             case "redirect" -> {

@@ -79,6 +79,13 @@ public final class Diagnosis {
         diagnosis.checkPeerTls();
         var response = DiagnoseResponse.newBuilder().setAnsweredBy(self.value());
         diagnosis.sorted().forEach(response::addFindings);
+        for (NodeResponse node : responses) {
+            node.examination()
+                    .getNotesList()
+                    .forEach(note -> response.addNotesBuilder()
+                            .setNode(node.node().value())
+                            .setText(note));
+        }
         responses.stream()
                 .filter(nodeResponse -> !nodeResponse.examination().getAnswered())
                 .forEach(nodeResponse -> response.addUnexamined(UnexaminedNode.newBuilder()

@@ -1,6 +1,7 @@
 package io.quorumlb.node.doctor;
 
 import io.quorumlb.linux.ConntrackSysctl;
+import io.quorumlb.node.core.query.RequiredTimeouts;
 import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.core.report.state.DoctorFinding;
@@ -54,6 +55,7 @@ public final class Doctor implements AutoCloseable {
      *     respond
      * @param zoneConflicts lists the other bridges that use conntrack zones of this node; throws if OVSDB is
      *     unreachable
+     * @param zoneTimeoutError supplies the reason why the conntrack zones lack the required timeouts
      * @param certificates supplies the expiry of the node's certificates
      * @param rejectedPeers supplies the rejected connections to the peer and Raft ports, unordered
      * @param readableSecrets supplies the world-readable files that contain secrets
@@ -71,6 +73,7 @@ public final class Doctor implements AutoCloseable {
             Callable<Boolean> missingUpcallHandler,
             Callable<List<String>> differences,
             Callable<List<String>> zoneConflicts,
+            Supplier<Optional<String>> zoneTimeoutError,
             Supplier<CertificateReport> certificates,
             Supplier<List<AuditRecord>> rejectedPeers,
             Supplier<List<Path>> readableSecrets,
@@ -137,9 +140,19 @@ public final class Doctor implements AutoCloseable {
         NodeState now = state.get();
         String self = now.settings().self().value();
         List<DoctorFinding> found = new ArrayList<>(ofState(now, new MonotonicTime(nanoTime.getAsLong())));
-        found.addAll(HostChecks.of(self, reader.read(clock.step(), wall.instant())));
+        HostEnvironment host = reader.read(clock.step(), wall.instant());
+        found.addAll(HostChecks.of(self, host));
         found.addAll(HostChecks.ofSharedLinks(self, reader.largeReceiveOffloads()));
-        return examination(self, sources.programVersion(), found, wall);
+        var table = new ConnectionTableChecks(self);
+        table.sysctls(host.conntrackSysctls(), RequiredTimeouts.of(now.cluster()));
+        sources.zoneTimeoutError().get().ifPresent(table::zoneTimeouts);
+        if (now.cluster().handovers().tag() != 0 && now.settings().nodes().size() > 1) {
+            table.buffers(ConnectionTableChecks.readBuffers(sources.packetPorts()), sources.sysctl());
+        }
+        found.addAll(table.findings());
+        return examination(self, sources.programVersion(), found, wall).toBuilder()
+                .addAllNotes(table.notes())
+                .build();
     }
 
     private static List<DoctorFinding> ofState(NodeState now, MonotonicTime time) {

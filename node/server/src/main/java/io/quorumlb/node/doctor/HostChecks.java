@@ -1,6 +1,5 @@
 package io.quorumlb.node.doctor;
 
-import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.linux.Offload;
 import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.core.report.state.DoctorFinding;
@@ -41,7 +40,6 @@ final class HostChecks {
         host.receiveOffloads().forEach(checks::receiveOffloads);
         checks.guards(host);
         host.forwarding().forEach(checks::forwarding);
-        host.conntrackSysctls().forEach(checks::conntrackSysctl);
         checks.space(host.space());
         host.bird().ifPresent(problem -> checks.add(FindingCode.BIRD_DOWN, problem));
         host.watchdog().ifPresent(problem -> checks.add(FindingCode.WATCHDOG_MISSING, problem));
@@ -154,19 +152,6 @@ final class HostChecks {
                 }
             }
             case HostReading.Unknown<String>(String reason) -> unknown(name, reason);
-        }
-    }
-
-    private void conntrackSysctl(ConntrackSysctl sysctl, HostReading<Long> setting) {
-        switch (setting) {
-            case HostReading.Known<Long>(Long value) -> {
-                if (value < sysctl.minimum()) {
-                    add(
-                            FindingCode.CONNTRACK_SYSCTL,
-                            "%s is %d, must be at least %d".formatted(sysctl.key(), value, sysctl.minimum()));
-                }
-            }
-            case HostReading.Unknown<Long>(String reason) -> unknown(sysctl.key(), reason);
         }
     }
 

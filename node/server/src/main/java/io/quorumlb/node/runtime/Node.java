@@ -25,6 +25,7 @@ import io.quorumlb.node.api.write.FencedLog;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.query.RequiredTimeouts;
 import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -153,7 +154,10 @@ public final class Node {
                 new OvsBridge(configuration.ovs().rundir(), configuration.ovs().bridge());
         RaftSettings raft =
                 configuration.raft(bootstrap).withStart(logDirectory.start()).withDisk(logDirectory.id());
-        try (var reconciler = NetworkReconciler.start(configuration.network());
+        try (var reconciler = NetworkReconciler.start(
+                        configuration.network(),
+                        configuration.dataplane().conntrackZones(),
+                        () -> RequiredTimeouts.of(controller.state().cluster()));
                 var access = ClientAccess.open(
                         configuration.access(),
                         settings.self(),
@@ -171,14 +175,15 @@ public final class Node {
                         controller.peerStatistics(),
                         BootTime::nanos);
                 var datapath = new OvsDatapath(
-                        bridge,
-                        new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
-                        configuration.dataplane().conntrackZones(),
-                        new SwitchWatcher(() -> controller.deliver(new NodeEvent.FlowsModified()), reason -> {
-                            reconciler.pollFaster();
-                            controller.deliver(new NodeEvent.SwitchLost(reason));
-                        }),
-                        () -> controller.state().intent());
+                                bridge,
+                                new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
+                                configuration.dataplane().conntrackZones(),
+                                new SwitchWatcher(() -> controller.deliver(new NodeEvent.FlowsModified()), reason -> {
+                                    reconciler.pollFaster();
+                                    controller.deliver(new NodeEvent.SwitchLost(reason));
+                                }),
+                                () -> controller.state().intent())
+                        .beforeInstall(reconciler::updateZoneTimeouts);
                 var _ = DatabaseClient.open(
                         configuration.ovs().rundir().resolve("db.sock"),
                         configuration.ovs().bridge(),
@@ -188,7 +193,10 @@ public final class Node {
                                 reason -> controller.deliver(new NodeEvent.DatabaseFailed(reason))));
                 var sweep = SweepThread.start(datapath.connections(), controller::state);
                 var doctor = Doctor.start(
-                        controller::state, doctorInputs(access, peers), InstantSource.system(), BootTime::nanos);
+                        controller::state,
+                        doctorInputs(access, peers, reconciler),
+                        InstantSource.system(),
+                        BootTime::nanos);
                 var _ = new RemovalDetector(configuration, controller.watch(), peers, this::stopAsRemoved);
                 var _ = DataplaneCheck.start(configuration, bridge);
                 var _ = new PortOffloads(configuration.networkPorts(), () -> BridgeTypes.read(bridge)).start()) {
@@ -304,7 +312,7 @@ public final class Node {
                 access.loopbackOnly() ? ApiServer.BindScope.LOOPBACK : ApiServer.BindScope.CONTROL_AND_LOOPBACK);
     }
 
-    private Doctor.Sources doctorInputs(ClientAccess access, PeerAccess peers) {
+    private Doctor.Sources doctorInputs(ClientAccess access, PeerAccess peers, NetworkReconciler reconciler) {
         List<Attachment> attachments = settings.attachments().stream()
                 .filter(attachment -> !attachment.shared())
                 .toList();
@@ -329,7 +337,9 @@ public final class Node {
                 () -> configuration.dataplane().datapathType() == DatapathType.SYSTEM
                         && KernelDatapath.lacksUpcallHandlers(),
                 () -> DataplaneCheck.differences(configuration, BridgeTypes.read(bridge)),
-                () -> ZoneConflicts.find(bridge, configuration.dataplane()),
+                () -> ZoneConflicts.find(
+                        bridge, configuration.dataplane(), controller.state().cluster()),
+                reconciler::zoneTimeoutError,
                 certificates::get,
                 access::rejectedPeers,
                 () -> Stream.concat(access.readableSecrets().stream(), peers.readableSecrets().stream())

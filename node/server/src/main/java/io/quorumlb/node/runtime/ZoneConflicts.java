@@ -1,5 +1,6 @@
 package io.quorumlb.node.runtime;
 
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.install.OvsBridge;
@@ -10,6 +11,9 @@ import java.util.List;
 
 /** Finds other bridges, such as OVN's, that use conntrack zones which this node may flush. */
 final class ZoneConflicts {
+    /** The smallest range; it contains all zones of the connection table. */
+    private static final int TOP_ZONES = 100;
+
     private ZoneConflicts() {}
 
     /**
@@ -17,16 +21,22 @@ final class ZoneConflicts {
      *
      * @throws IOException if the switch's database does not respond
      */
-    static List<String> find(OvsBridge bridge, NodeConfiguration.Dataplane dataplane) throws IOException {
+    static List<String> find(OvsBridge bridge, NodeConfiguration.Dataplane dataplane, ClusterState cluster)
+            throws IOException {
         ConntrackZones ownZones = dataplane.conntrackZones();
+        // Without a range, only the flows of feature level 1 need the low zones, which OVN uses too.
+        ConntrackZones used = ownZones instanceof ConntrackZones.ByPoolId
+                        && cluster.handovers().tag() != 0
+                ? new ConntrackZones.Range(ConntrackZones.ZONE_MAX - TOP_ZONES + 1, ConntrackZones.ZONE_MAX)
+                : ownZones;
         List<String> conflicts = new ArrayList<>();
         try (var database =
                 BridgeEditor.open(bridge.runDirectory().resolve("db.sock"), bridge.name(), bridge.timeout())) {
             database.zonesOfOtherBridges(dataplane.datapathType()).forEach((other, zones) -> {
-                List<Integer> shared = zones.stream().filter(ownZones::contains).toList();
+                List<Integer> shared = zones.stream().filter(used::contains).toList();
                 if (!shared.isEmpty()) {
                     conflicts.add("bridge %s uses %d of this node's conntrack zones %s (lowest %d, highest %d)"
-                            .formatted(other, shared.size(), ownZones, shared.getFirst(), shared.getLast()));
+                            .formatted(other, shared.size(), used, shared.getFirst(), shared.getLast()));
                 }
             });
         }

@@ -25,6 +25,7 @@ import io.quorumlb.node.core.report.state.SwitchReport;
 import io.quorumlb.node.core.report.state.TableReport;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.proto.v1.DiagnoseResponse;
+import io.quorumlb.proto.v1.DoctorNote;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.Finding;
 import io.quorumlb.proto.v1.UnexaminedNode;
@@ -267,6 +268,15 @@ class DiagnosisTest {
                 found().stream()
                         .map(text -> text.substring(0, text.indexOf(':')))
                         .toList());
+    }
+
+    @Test
+    void notesAreListedWithTheirNode() {
+        var noted = new Diagnosis.NodeResponse(
+                N2, Examination.newBuilder().addNotes("raised").build(), NOW, NOW);
+        assertEquals(
+                List.of(DoctorNote.newBuilder().setNode("n2").setText("raised").build()),
+                Diagnosis.of(N1, view(), List.of(), List.of(noted)).getNotesList());
     }
 
     @Test

@@ -54,6 +54,7 @@ class DoctorTest {
                 () -> false,
                 differences,
                 List::of,
+                Optional::empty,
                 () -> CertificateReport.NONE,
                 List::of,
                 List::of,

@@ -3,7 +3,6 @@ package io.quorumlb.node.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.model.PeerTls;
-import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.linux.Offload;
 import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.doctor.HostEnvironment.ClockStep;
@@ -34,7 +33,6 @@ class HostChecksTest {
     private final SortedMap<String, HostReading<SortedMap<Offload, Offload.State>>> merging = new TreeMap<>();
     private final SortedSet<String> guarded = new TreeSet<>(List.of("x-uplink", "x-p2", "docker0"));
     private final SortedMap<String, HostReading<String>> forwarding = new TreeMap<>();
-    private final SortedMap<ConntrackSysctl, HostReading<Long>> sysctls = new TreeMap<>();
     private HostReading<DiskSpace> space = new HostReading.Known<>(new DiskSpace("/data", 500 * MIB, 4096 * MIB));
     private Optional<String> bird = Optional.empty();
     private Optional<String> watchdog = Optional.empty();
@@ -63,7 +61,7 @@ class HostChecksTest {
                 new TreeSet<>(List.of("x-uplink", "x-p2")),
                 guards,
                 forwarding,
-                sysctls,
+                new TreeMap<>(),
                 space,
                 bird,
                 watchdog,
@@ -106,21 +104,6 @@ class HostChecksTest {
                         "n1 receive-offload-on: receive offload (GRO, LRO) of port x-p2 is on: rx-gro",
                         "n1 receive-offload-fixed: receive offload (GRO, LRO) of port x-p2 is on, and the driver cannot"
                                 + " turn it off: rx-gro-hw"),
-                found());
-    }
-
-    @Test
-    void conntrackSysctlBelowItsMinimumIsReported() {
-        sysctls.put(ConntrackSysctl.TCP_LOOSE, new HostReading.Known<>(1L));
-        sysctls.put(ConntrackSysctl.TCP_TIMEOUT_UNACKNOWLEDGED, new HostReading.Known<>(432_000L));
-        assertEquals(List.of(), found());
-        sysctls.put(ConntrackSysctl.TCP_LOOSE, new HostReading.Known<>(0L));
-        sysctls.put(ConntrackSysctl.TCP_TIMEOUT_UNACKNOWLEDGED, new HostReading.Known<>(300L));
-        assertEquals(
-                List.of(
-                        "n1 conntrack-sysctl: net.netfilter.nf_conntrack_tcp_loose is 0, must be at least 1",
-                        "n1 conntrack-sysctl: net.netfilter.nf_conntrack_tcp_timeout_unacknowledged is 300, must be at"
-                                + " least 86400"),
                 found());
     }
 

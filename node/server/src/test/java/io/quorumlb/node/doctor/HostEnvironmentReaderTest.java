@@ -42,6 +42,7 @@ class HostEnvironmentReaderTest {
                 () -> false,
                 differences,
                 List::of,
+                Optional::empty,
                 () -> CertificateReport.NONE,
                 List::of,
                 List::of,

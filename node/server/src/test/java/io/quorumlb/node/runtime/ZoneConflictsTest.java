@@ -2,6 +2,9 @@ package io.quorumlb.node.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
@@ -24,10 +27,13 @@ class ZoneConflictsTest {
     @TempDir
     Path directory = Path.of("");
 
+    private ClusterState cluster = ClusterState.empty();
+
     private List<String> conflicts(DatapathType datapath, ConntrackZones zones) throws IOException {
         return ZoneConflicts.find(
                 new OvsBridge(directory, PrivateSwitch.BRIDGE, LIMIT, LIMIT),
-                new NodeConfiguration.Dataplane(datapath, PortType.AF_PACKET, zones));
+                new NodeConfiguration.Dataplane(datapath, PortType.AF_PACKET, zones),
+                cluster);
     }
 
     @Test
@@ -48,6 +54,15 @@ class ZoneConflictsTest {
                     conflicts(DatapathType.SYSTEM, new ConntrackZones.ByPoolId()));
             assertEquals(List.of(), conflicts(DatapathType.SYSTEM, new ConntrackZones.Range(40_000, 59_999)));
             assertEquals(List.of(), conflicts(DatapathType.NETDEV, new ConntrackZones.ByPoolId()));
+
+            cluster =
+                    StateMachine.apply(cluster, new Command.SetConnectionTag(7)).state();
+            assertEquals(List.of(), conflicts(DatapathType.SYSTEM, new ConntrackZones.ByPoolId()));
+            ovs.vsctl("--no-wait", "set", "bridge", "br-int", "external_ids:ct-zone-vm2=65472");
+            assertEquals(
+                    List.of(
+                            "bridge br-int uses 1 of this node's conntrack zones 65436-65535 (lowest 65472, highest 65472)"),
+                    conflicts(DatapathType.SYSTEM, new ConntrackZones.ByPoolId()));
         }
     }
 }

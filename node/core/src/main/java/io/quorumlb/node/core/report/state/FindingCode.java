@@ -134,7 +134,7 @@ public enum FindingCode {
             "Another bridge, such as OVN's, uses [conntrack zones](../configuration/conntrack.md#zones)"
                     + " of this node.",
             "Set dataplane.conntrackZones in node.yaml to a free range such as 40000-59999, and restart"
-                    + " the controller while no handover is running. Until then a drain can flush that bridge's"
+                    + " the controller while the node is in maintenance. Until then the node can delete that bridge's"
                     + " connections."),
     GUARD_MISSING(
             "guard-missing",
@@ -301,9 +301,22 @@ public enum FindingCode {
             "conntrack-sysctl",
             Severity.WARNING,
             "A [conntrack sysctl](../configuration/conntrack.md) that the kernel datapath depends on is" + " too low.",
-            "Run 'sysctl -w NAME=VALUE'. Otherwise connections break during a handover or on a shared"
-                    + " member port. The controller sets it unless /proc/sys is read-only, as in a container; its"
-                    + " log shows why it could not."),
+            "Run 'sysctl -w NAME=VALUE'. Otherwise idle connections can lose their member. The controller sets it"
+                    + " unless /proc/sys is read-only, as in a container; its log shows why it could not."),
+    CONNTRACK_TIMEOUTS(
+            "conntrack-timeouts",
+            Severity.WARNING,
+            "The node could not give its conntrack zones the [timeouts](../configuration/conntrack.md#timeouts) that"
+                    + " the pools need, so idle connections can lose their member early.",
+            "Remove another program's policy with 'ovs-vsctl del-zone-tp netdev zone=ZONE', or set"
+                    + " dataplane.conntrackZones in node.yaml to a free range. Otherwise check ovsdb-server."),
+    RECEIVE_BUFFER_SMALL(
+            "receive-buffer-small",
+            Severity.WARNING,
+            "The switch's packet sockets have a small [receive buffer](../configuration/conntrack.md#receive-buffers),"
+                    + " so a short pause of the switch loses packets and copies of connections.",
+            "Run 'sysctl -w net.core.rmem_default=4194304', then restart ovs-vswitchd while the node is in"
+                    + " maintenance."),
     CONNECTION_TABLE_FULL(
             "connection-table-full",
             Severity.WARNING,

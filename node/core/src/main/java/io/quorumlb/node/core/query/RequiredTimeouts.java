@@ -1,0 +1,45 @@
+package io.quorumlb.node.core.query;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.connection.Sweep;
+import io.quorumlb.ovs.flow.ConntrackTimeouts;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.function.Function;
+
+/**
+ * Derives the conntrack timeouts from the pools' idle timeouts. The pools share their zones, so the longest counts. A
+ * peer's copy can be one refresh period older than the last packet, so that period is added.
+ */
+public final class RequiredTimeouts {
+    private RequiredTimeouts() {}
+
+    /** Returns the timeouts; {@link ConntrackTimeouts#NONE} while the cluster has no connection table. */
+    public static ConntrackTimeouts of(ClusterState state) {
+        if (state.handovers().tag() == 0) {
+            return ConntrackTimeouts.NONE;
+        }
+        return new ConntrackTimeouts(
+                longest(
+                        state.model(),
+                        Protocol.TCP,
+                        pool -> pool.tcpIdleTimeout().plus(Sweep.TCP_REFRESH)),
+                longest(
+                        state.model(),
+                        Protocol.UDP,
+                        pool -> pool.udpIdleTimeout().plus(Sweep.UDP_REFRESH)));
+    }
+
+    /** Counts only the pools to which a listener can send the protocol. */
+    private static Duration longest(Model model, Protocol protocol, Function<Pool, Duration> timeout) {
+        return model.pools().values().stream()
+                .filter(pool -> model.listenersReaching(pool.id()).stream()
+                        .anyMatch(listener -> listener.traffic().transport().orElse(protocol) == protocol))
+                .map(timeout)
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
+    }
+}

@@ -1,0 +1,41 @@
+package io.quorumlb.node.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.FlatNetwork;
+import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.query.RequiredTimeouts;
+import io.quorumlb.ovs.flow.ConntrackTimeouts;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** A pool's idle timeout counts once the cluster has a connection table and a listener sends it that protocol. */
+class RequiredTimeoutsTest {
+    @Test
+    void longestTimeoutOfEachProtocolInUseCounts() {
+        ClusterState state = FlatNetwork.withService("web", "192.0.2.50");
+        assertEquals(ConntrackTimeouts.NONE, RequiredTimeouts.of(state));
+
+        state = StateMachine.apply(state, new Command.SetConnectionTag(7)).state();
+        assertEquals(new ConntrackTimeouts(Duration.ofHours(2), Duration.ZERO), RequiredTimeouts.of(state));
+
+        var dns = state.model()
+                .pool("web")
+                .orElseThrow()
+                .with()
+                .name("dns")
+                .tcpIdleTimeout(Duration.ofDays(1))
+                .udpIdleTimeout(Duration.ofMinutes(5))
+                .build();
+        state = StateMachine.apply(state, new Command.CreatePool(dns)).state();
+        var listener = TestObjects.listener(0, "dns", IpAddress.parse("192.0.2.53"), Protocol.UDP, 53, 0);
+        state = StateMachine.apply(state, new Command.CreateListener("dns", listener))
+                .state();
+        assertEquals(new ConntrackTimeouts(Duration.ofHours(2), Duration.ofSeconds(330)), RequiredTimeouts.of(state));
+    }
+}
