@@ -11,11 +11,18 @@ import java.util.List;
  * @param senders every path on which copies are accepted; a node may have several
  * @param filling true while the table lacks entries that a peer is about to supply. The switch then drops the packets
  *     of unknown connections instead of guessing their member
+ * @param crowded true while Linux's conntrack table is running out of room. The kernel datapath then creates only
+ *     entries that Linux may evict, so that the host can still open connections
  */
-public record Replication(long tag, List<Peer> receivers, List<Peer> senders, boolean filling) {
+public record Replication(long tag, List<Peer> receivers, List<Peer> senders, boolean filling, boolean crowded) {
     public Replication {
         receivers = List.copyOf(receivers);
         senders = List.copyOf(senders);
+    }
+
+    /** Creates the replication of a node with room in its conntrack table. */
+    public Replication(long tag, List<Peer> receivers, List<Peer> senders, boolean filling) {
+        this(tag, receivers, senders, filling, false);
     }
 
     /**
@@ -29,12 +36,13 @@ public record Replication(long tag, List<Peer> receivers, List<Peer> senders, bo
 
     /** Returns this replication with another fill state. */
     public Replication withFilling(boolean other) {
-        return new Replication(tag, receivers, senders, other);
+        return new Replication(tag, receivers, senders, other, crowded);
     }
 
     /** Omits the tag, which must not reach a log. */
     @Override
     public String toString() {
-        return "Replication[receivers=%s, senders=%s, filling=%b]".formatted(receivers, senders, filling);
+        return "Replication[receivers=%s, senders=%s, filling=%b, crowded=%b]"
+                .formatted(receivers, senders, filling, crowded);
     }
 }

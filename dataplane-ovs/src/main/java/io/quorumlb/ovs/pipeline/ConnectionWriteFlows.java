@@ -10,6 +10,7 @@ import static io.quorumlb.ovs.pipeline.ConnectionState.call;
 
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
@@ -64,8 +65,10 @@ final class ConnectionWriteFlows {
             List<Action> otherZone =
                     List.of(new Action.Conntrack(intent.zones().admitted(), Action.Conntrack.NO_RECIRCULATION));
             // The second and third commit make the entry assured, which a full table does not evict.
-            establish =
-                    sequence(List.of(FORCE), reverse, otherZone, List.of(COMMIT), reverse, otherZone, List.of(COMMIT));
+            establish = intent.replication().filter(Replication::crowded).isPresent()
+                    ? List.of(FORCE)
+                    : sequence(
+                            List.of(FORCE), reverse, otherZone, List.of(COMMIT), reverse, otherZone, List.of(COMMIT));
         } else {
             establish = sequence(List.of(FORCE), reverse, List.of(COMMIT), reverse, List.of(COMMIT));
             // After a FIN from one side only, the entry would stay for 15 minutes.

@@ -3,6 +3,7 @@ package io.quorumlb.ovs.pipeline;
 import static io.quorumlb.ovs.testbed.TrackingFixture.handingOver;
 import static io.quorumlb.ovs.testbed.TrackingFixture.reweighted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.maglev.HashFields;
@@ -89,9 +90,6 @@ public class ConnectionTablePacketsTest {
     @BeforeAll
     static void start() throws IOException {
         network = new FlatNetwork(directory, 3);
-        if (!PrivateSwitch.onKernel()) {
-            network.nodes().forEach(node -> node.ovs().appctl("dpctl/ct-disable-tcp-seq-chk"));
-        }
         for (int member = 1; member <= 2; member++) {
             for (IpFamily family : IpFamily.values()) {
                 DirectFixture.addVip(network.member(member).namespace(), FlatFixture.vip(family));
@@ -340,7 +338,7 @@ public class ConnectionTablePacketsTest {
 
     @Test
     void fullTableSendsNewConnectionsToThePreviousOwner() throws DatapathException {
-        // Linux has one limit for the whole host.
+        // Linux has one limit for the whole host; the next test covers it.
         if (PrivateSwitch.onKernel()) {
             return;
         }
@@ -356,6 +354,32 @@ public class ConnectionTablePacketsTest {
             assertAlive(1, recorded, connect(1, FIRST));
         } finally {
             limitZones(10_000);
+        }
+    }
+
+    @Test
+    void crowdedKernelTableKeepsItsEntriesAndMakesNewOnesEvictable() throws DatapathException {
+        ServedPool draining = handingOver(epoch, onFirst(), onSecond());
+        serve(draining);
+        List<Greeting> earlier = connect(1, SECOND);
+        awaitCopies(earlier);
+        for (FlatNode node : network.nodes()) {
+            Replication paths = TrackingFixture.replication(node.number());
+            node.install(intent(node.number(), listeners(), draining)
+                    .with(new Replication(paths.tag(), paths.receivers(), paths.senders(), false, true)));
+        }
+        List<Greeting> later = connect(1, SECOND);
+        awaitCopies(later);
+        assertAlive(2, earlier, later);
+        if (PrivateSwitch.onKernel()) {
+            for (FlatNode node : network.nodes()) {
+                assertTrue(entry(node, "tcp", earlier.getLast().clientPort())
+                        .orElseThrow()
+                        .contains("ASSURED"));
+                assertFalse(entry(node, "tcp", later.getLast().clientPort())
+                        .orElseThrow()
+                        .contains("ASSURED"));
+            }
         }
     }
 

@@ -53,6 +53,7 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
 
     private final SortedSet<String> interfaces;
     private final SharedLinkFilters filters;
+    private final ConntrackHeadroom headroom = new ConntrackHeadroom();
     /** The permanent neighbour entries that this process wrote on shared interfaces. */
     private final Set<NeighbourKey> permanent = ConcurrentHashMap.newKeySet();
 
@@ -109,7 +110,9 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
             address(link.get()).ifPresent(address -> found.put(name, address));
             neighbours.put(name, Neighbours.read(name));
         }
-        return new NetworkView(found, neighbours).withSharedLinks(filters.read());
+        return new NetworkView(found, neighbours)
+                .withSharedLinks(filters.read())
+                .withConntrackCrowded(headroom.read());
     }
 
     /**

@@ -4,8 +4,10 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.connection.Replication;
+import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
 import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import java.util.ArrayList;
@@ -43,7 +45,12 @@ public final class ReplicationPaths {
                 cluster.connectionTag().getAsLong(),
                 receivers,
                 senders.stream().distinct().toList(),
-                step.datapath.table().filling()));
+                step.datapath.table().filling(),
+                step.settings.datapath() == DatapathType.SYSTEM
+                        && step.network
+                                .view()
+                                .filter(NetworkView::conntrackCrowded)
+                                .isPresent()));
     }
 
     /** Returns a port on which this node exchanges copies and whose link is down; empty if there is none. */

@@ -15,12 +15,14 @@ import java.util.TreeMap;
  * @param neighbours the usable neighbours by interface name
  * @param routes BIRD's exports; empty on a node without BIRD, as in the development cluster
  * @param sharedLinks the tc filters of the shared links, by interface name
+ * @param conntrackCrowded whether the kernel's conntrack table is running out of room
  */
 public record NetworkView(
         SortedMap<String, InterfaceAddress> interfaces,
         SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours,
         Optional<RouteExports> routes,
-        SortedMap<String, SharedLinkView> sharedLinks) {
+        SortedMap<String, SharedLinkView> sharedLinks,
+        boolean conntrackCrowded) {
     public NetworkView {
         sharedLinks = Collections.unmodifiableSortedMap(new TreeMap<>(sharedLinks));
         interfaces = Collections.unmodifiableSortedMap(new TreeMap<>(interfaces));
@@ -34,7 +36,7 @@ public record NetworkView(
             SortedMap<String, InterfaceAddress> interfaces,
             SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours,
             Optional<RouteExports> routes) {
-        this(interfaces, neighbours, routes, new TreeMap<>());
+        this(interfaces, neighbours, routes, new TreeMap<>(), false);
     }
 
     /** Creates a view of the kernel alone. */
@@ -46,11 +48,16 @@ public record NetworkView(
 
     /** Returns this view with BIRD's exports. */
     public NetworkView withRoutes(RouteExports exports) {
-        return new NetworkView(interfaces, neighbours, Optional.of(exports), sharedLinks);
+        return new NetworkView(interfaces, neighbours, Optional.of(exports), sharedLinks, conntrackCrowded);
     }
 
     /** Returns this view with the state of the shared links. */
     public NetworkView withSharedLinks(SortedMap<String, SharedLinkView> links) {
-        return new NetworkView(interfaces, neighbours, routes, links);
+        return new NetworkView(interfaces, neighbours, routes, links, conntrackCrowded);
+    }
+
+    /** Returns this view with the state of the kernel's conntrack table. */
+    public NetworkView withConntrackCrowded(boolean crowded) {
+        return new NetworkView(interfaces, neighbours, routes, sharedLinks, crowded);
     }
 }
