@@ -30,6 +30,7 @@ import io.quorumlb.proto.v1.ObjectChange;
 import io.quorumlb.proto.v1.ObjectKind;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.PoolGuards;
+import io.quorumlb.proto.v1.RunningHandover;
 import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.proto.v1.UpdateMemberRequest;
 import io.quorumlb.proto.v1.UpdatePoolRequest;
@@ -119,6 +120,26 @@ class ObjectCommandsTest {
         assertTrue(CommandResult.at(node, "listener show web-http")
                 .out()
                 .matches("(?s).*effective_hash +source-address.*"));
+    }
+
+    @Test
+    void poolIsShownWithItsHandover() {
+        node.answers(
+                "ListPools",
+                ObjectSamples.pools().toBuilder()
+                        .clearPools()
+                        .addPools(ObjectSamples.pools().getPools(0))
+                        .addHandovers(RunningHandover.newBuilder()
+                                .setPool("web")
+                                .setSinceMillis(1_700_000_000_500L)
+                                .setTrackedSlots(256)
+                                .setSlots(1024)
+                                .addListeners("web-http")
+                                .addDeletedMembers("10.20.0.9:8080")
+                                .addConnectedPools("green")
+                                .setTimeoutMillis(3_600_000))
+                        .build());
+        CommandResult.at(node, "pool show web").endsWith(ExitCode.SUCCESS).writesGolden("pool-handover.txt");
     }
 
     @Test

@@ -53,7 +53,9 @@ final class ListenerHandovers {
                 && after.model().forwardingOf(pool) == mode
                 && before.usesConnectionTable(pool);
         // Source NAT tracks every connection, so it only needs the flows of the former pool.
-        boolean changed = mode == Forwarding.SOURCE_NAT ? from.pool() != to.pool() : !from.equals(to);
+        boolean changed = mode == Forwarding.SOURCE_NAT
+                ? from.pool() != to.pool()
+                : !from.equals(to) || (rejects(after, listener) && !rejects(before, old));
         ListenerWayChange change = handovers.listeners().get(id);
         if (change == null) {
             if (!changed
@@ -93,8 +95,14 @@ final class ListenerHandovers {
             ClusterState before, ClusterState after, Listener listener, ListenerWay from, ListenerWay to) {
         boolean neverServed =
                 Stream.of(before, after).anyMatch(state -> state.emptySince().getOrDefault(from.pool(), 0L) == 1);
-        return new ListenerWay(from.pool(), to.failOpen(), from.hash(), from.function()).equals(to)
+        return from.failOpen() != to.failOpen()
+                && new ListenerWay(from.pool(), to.failOpen(), from.hash(), from.function()).equals(to)
                 && (neverServed || !accepts(listener, Protocol.TCP));
+    }
+
+    /** A listener that rejects its clients bypasses the slots, so its connections need the previous way. */
+    private static boolean rejects(ClusterState state, Listener listener) {
+        return listener.whenEmpty() instanceof EmptyPolicy.Reject && state.empty(listener.poolId());
     }
 
     private static boolean accepts(Listener listener, Protocol protocol) {

@@ -143,6 +143,15 @@ class ListenerHandoversTest {
     }
 
     @Test
+    void listenerThatBeginsToRejectKeepsTheConnectionsOfDrainedMembers() {
+        web.apply(new Command.SetWhenEmpty("www", new EmptyPolicy.Reject()));
+        assertEquals(Map.of(), web.state.handovers().listeners());
+        web.drain(1, 2);
+        web.commit();
+        assertEquals(ORIGINAL, change().previous());
+    }
+
+    @Test
     void leavingTheFailOpenTableTracksOnlyListenersWithTcp() {
         cluster.listen("dns", "web", Protocol.UDP, 53);
         web.apply(new Command.SetWhenEmpty("www", new EmptyPolicy.FailOpen()));

@@ -11,8 +11,8 @@ import picocli.CommandLine.Parameters;
 
 /** Sets the hash function that maps TCP connections to slots. */
 @Command(
-        description = "Set the hash that maps TCP connections to slots. All nodes switch at once. This can break"
-                + " most established connections.",
+        description = "Set the hash that maps TCP connections to slots. All nodes switch at once. Established"
+                + " connections are kept from feature level 2; below it most of them can break.",
         footer = "lbctl cluster slot-function dp-hash")
 public final class ClusterSlotFunction implements SessionCommand {
     @Parameters(

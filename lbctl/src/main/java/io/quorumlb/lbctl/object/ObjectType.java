@@ -3,6 +3,7 @@ package io.quorumlb.lbctl.object;
 import com.google.protobuf.Message;
 import io.quorumlb.lbctl.option.SelectorOption;
 import io.quorumlb.lbctl.output.ObjectFields;
+import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.PagedList;
@@ -70,6 +71,9 @@ public abstract class ObjectType<R extends Message, T extends Message> {
     protected ObjectFields fields(R response, T object) {
         return new ObjectFields().add(withDefaults(object));
     }
+
+    /** Adds the state that {@code show} prints below the object's fields. */
+    protected void showState(R response, Page page) {}
 
     /** Reads one object and writes its updated form as one revision. */
     public ExitCode update(Session session, String name, UnaryOperator<T> update) {
@@ -141,10 +145,10 @@ public abstract class ObjectType<R extends Message, T extends Message> {
 
         @Override
         public ExitCode run(Session session) {
-            session.show(
-                    stub -> list(stub, name.getValue(), "", ""),
-                    (response, page) -> objects(response)
-                            .forEach(object -> fields(response, object).show(page)));
+            session.show(stub -> list(stub, name.getValue(), "", ""), (response, page) -> {
+                objects(response).forEach(object -> fields(response, object).show(page));
+                showState(response, page);
+            });
             return ExitCode.SUCCESS;
         }
     }

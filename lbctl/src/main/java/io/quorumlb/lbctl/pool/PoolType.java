@@ -9,6 +9,7 @@ import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.output.MonitorText;
 import io.quorumlb.lbctl.output.ObjectTable;
 import io.quorumlb.lbctl.output.OnFailureText;
+import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.PoolTimeouts;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.proto.v1.ApplyResponse;
@@ -74,6 +75,11 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
             shown.setOnFailure(OnFailure.ON_FAILURE_RESET);
         }
         return shown.build();
+    }
+
+    @Override
+    protected void showState(ListPoolsResponse response, Page page) {
+        response.getHandoversList().forEach(handover -> HandoverView.show(handover, page));
     }
 
     @Override

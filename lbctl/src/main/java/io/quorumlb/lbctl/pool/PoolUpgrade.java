@@ -61,7 +61,7 @@ public final class PoolUpgrade implements SessionCommand {
 
     @Option(
             names = "--yes",
-            description = "Proceed even if connections break. Only reducing the slot count breaks connections.")
+            description = "Proceed even if connections break. Only reducing the slot count below feature level 2 does.")
     private boolean yes;
 
     @Mixin

@@ -30,7 +30,9 @@ record ObjectRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanne
                 ControlServiceGrpc.getListPoolsMethod(),
                 request -> Listings.pools(watch.current(), ListQuery.of(ObjectKind.POOL, request)));
         rpcs.planOrDryRun(ControlServiceGrpc.getUpdatePoolMethod(), configPlanner::updatePool);
-        rpcs.write(ControlServiceGrpc.getDeletePoolMethod(), Commands::of);
+        rpcs.plan(
+                ControlServiceGrpc.getDeletePoolMethod(),
+                (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
         rpcs.plan(
                 ControlServiceGrpc.getCreateListenerMethod(), (request, _) -> WarnedWrites.of(request, rpcs.applied()));
         rpcs.read(

@@ -41,6 +41,18 @@ public final class SlotHistory {
                 .ifPresent(previousOwners -> response.addAllElders(owners(previousOwners)));
     }
 
+    /** Adds the previous owners in the connection table, which may have more slots than the response has owners. */
+    public static void add(GetPoolSlotsResponse.Builder response, SlotTable previousOwners) {
+        int slots = response.getOwnersCount();
+        for (int slot = 0; slot < slots; slot++) {
+            response.addElders(IntStream.iterate(slot, part -> part < previousOwners.slots(), part -> part + slots)
+                    .map(previousOwners::owner)
+                    .filter(owner -> owner != SlotTable.NO_OWNER)
+                    .findFirst()
+                    .orElse(SlotTable.NO_OWNER));
+        }
+    }
+
     private static boolean movesSlots(SlotTable before, SlotTable after) {
         return before.slots() != after.slots()
                 || IntStream.range(0, after.slots()).anyMatch(slot -> before.owner(slot) != after.owner(slot));

@@ -55,6 +55,14 @@ class SlotHistoryTest {
         return table;
     }
 
+    @Test
+    void mergedSlotShowsThePreviousOwnerOfOneOfItsParts() {
+        var response = GetPoolSlotsResponse.newBuilder().addAllOwners(owners(SlotTable.of(1, SLOTS, _ -> 2)));
+        SlotHistory.add(response, SlotTable.of(1, 4 * SLOTS, slot -> slot == 2 * SLOTS + 5 ? 1 : SlotTable.NO_OWNER));
+        assertEquals(
+                owners(SlotTable.of(1, SLOTS, slot -> slot == 5 ? 1 : SlotTable.NO_OWNER)), response.getEldersList());
+    }
+
     private GetPoolSlotsResponse said() {
         var response = GetPoolSlotsResponse.newBuilder();
         SlotHistory.add(response, generations);

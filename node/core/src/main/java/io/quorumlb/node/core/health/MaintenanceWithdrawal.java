@@ -13,7 +13,8 @@ import java.util.Optional;
 
 /**
  * Schedules the route withdrawal of a node in maintenance for the moment when the other nodes can take over its
- * connections. If slots moved recently, the leader first completes the learning phase of the handover.
+ * connections. With the connection table that is at once. In a handover of the released flows, the leader first
+ * completes the learning phase.
  */
 public final class MaintenanceWithdrawal {
     private static final Duration OTHERS_READY_MAX = Duration.ofSeconds(5);

@@ -42,7 +42,7 @@ final class ChangePreparation {
     /** Returns true if a planned generation may be proposed now. Otherwise advances its preparation. */
     static boolean advance(StepContext step, Pool pool, Command.CommitGeneration planned) {
         ClusterState cluster = step.log.cluster();
-        if (!cluster.usesConnectionTable(pool.id())) {
+        if (planned.handoverFrom() == 0 || !cluster.usesConnectionTable(pool.id())) {
             return true;
         }
         var track = new Command.TrackSlots(planned);

@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * Selects the cheapest slot function, on the leader, once every node has verified it and if the cluster has never
- * forwarded traffic. A later change would break connections and is left to an operator.
+ * forwarded traffic. A later change tracks every connection and is left to an operator.
  */
 public final class SlotFunctionChoice {
     private static final SlotFunction BEST = SlotFunction.DP_HASH;

@@ -39,7 +39,7 @@ final class VipMoveWarnings {
                         .map(Map.Entry::getKey));
     }
 
-    /** During a handover each switch knows only the connections that it has carried itself. */
+    /** During a handover of the released flows, each switch knows only the connections that it has carried itself. */
     private static List<String> ofHandovers(ClusterState cluster, Stream<IpAddress> vips) {
         return vips.flatMap(vip -> cluster.model().listenersOn(vip).stream())
                 .map(cluster::servingPool)

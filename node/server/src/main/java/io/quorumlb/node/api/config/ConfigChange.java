@@ -32,7 +32,7 @@ record ConfigChange(PlanContext context, Command command, ClusterState after) {
     List<String> warnings() {
         return Stream.concat(
                         Warnings.lostServices(context.cluster(), after).stream(),
-                        ForwardingWarnings.between(context.state(), after.model()).stream())
+                        ForwardingWarnings.between(context.state(), after).stream())
                 .toList();
     }
 

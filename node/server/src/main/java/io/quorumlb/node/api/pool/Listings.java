@@ -10,6 +10,7 @@ import io.quorumlb.consensus.plan.FlapPenalty;
 import io.quorumlb.consensus.plan.RetentionRules;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.consensus.wire.LoadBalancerCodec;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.consensus.wire.MonitorCodec;
@@ -64,6 +65,7 @@ public final class Listings {
                 .setRevision(state.cluster().revision())
                 .setNextPageToken(page.next())
                 .addAllPools(page.objects().stream().map(ModelCodec::toWire).toList())
+                .addAllHandovers(RunningHandovers.of(state.cluster(), page.objects()))
                 .build();
     }
 
@@ -168,6 +170,12 @@ public final class Listings {
                 .setAlgorithm(WireEnums.HASH_ALGORITHM.toWire(pool.algorithm()));
         state.cluster().generation(pool.id()).ifPresent(generation -> fill(response, generation, state));
         SlotHistory.add(response, state.cluster().history().getOrDefault(pool.id(), List.of()));
+        state.cluster()
+                .handovers()
+                .pools()
+                .find(pool.id())
+                .flatMap(PoolHandover::previousOwners)
+                .ifPresent(previousOwners -> SlotHistory.add(response, previousOwners));
         return response.build();
     }
 

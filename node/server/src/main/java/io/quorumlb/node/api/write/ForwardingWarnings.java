@@ -1,5 +1,6 @@
 package io.quorumlb.node.api.write;
 
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
@@ -37,13 +38,14 @@ public final class ForwardingWarnings {
     }
 
     /** Returns one message for each such change between the node's configuration and the given one. */
-    public static List<String> between(NodeState state, Model after) {
-        var found = new ForwardingWarnings(state.cluster().model(), after);
+    public static List<String> between(NodeState state, ClusterState after) {
+        var found = new ForwardingWarnings(state.cluster().model(), after.model());
         if (!state.settings().bgp()) {
             found.findUnannouncedVips(state.settings().self());
         }
         found.findModeChanges();
         found.findListenerChanges();
+        found.warnings.addAll(FormerPoolWarnings.between(state.cluster(), after));
         found.findUnpreparedMembers();
         found.findRemovedSources();
         int more = found.warnings.size() - LISTED_MAX;

@@ -12,6 +12,8 @@ import io.quorumlb.proto.v1.CreateListenerRequest;
 import io.quorumlb.proto.v1.CreateListenerResponse;
 import io.quorumlb.proto.v1.DeleteListenerRequest;
 import io.quorumlb.proto.v1.DeleteListenerResponse;
+import io.quorumlb.proto.v1.DeletePoolRequest;
+import io.quorumlb.proto.v1.DeletePoolResponse;
 import io.quorumlb.proto.v1.SetLoadBalancerRequest;
 import io.quorumlb.proto.v1.SetLoadBalancerResponse;
 import io.quorumlb.proto.v1.SetMemberCeilingRequest;
@@ -27,7 +29,7 @@ public final class WarnedWrites {
     public static WritePlan of(CreateListenerRequest request, NodeState state) {
         Command command = Commands.of(request, state);
         List<String> warnings = ForwardingWarnings.between(
-                state, StateMachine.apply(state.cluster(), command).state().model());
+                state, StateMachine.apply(state.cluster(), command).state());
         return warnings.isEmpty()
                 ? WritePlan.of(command)
                 : WritePlan.of(
@@ -43,6 +45,16 @@ public final class WarnedWrites {
                 command,
                 DeleteListenerResponse.newBuilder()
                         .addAllWarnings(Warnings.lostServices(cluster, command))
+                        .build());
+    }
+
+    public static WritePlan of(DeletePoolRequest request, ClusterState cluster) {
+        Command command = Commands.of(request);
+        return WritePlan.of(
+                command,
+                DeletePoolResponse.newBuilder()
+                        .addAllWarnings(FormerPoolWarnings.between(
+                                cluster, StateMachine.apply(cluster, command).state()))
                         .build());
     }
 
