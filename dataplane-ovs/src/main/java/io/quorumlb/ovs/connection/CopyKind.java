@@ -11,12 +11,22 @@ public enum CopyKind {
     /** The sender has recorded a member for a client. The copy replaces the client entry and restarts its timeout. */
     CLIENT(4),
     /** A client has sent a SYN to a shared member port. The copy only tells which listener the reply belongs to. */
-    SYN(5);
+    SYN(5),
+    /** The client has sent its FIN, but may still be receiving. The copy only creates a missing entry, as closed. */
+    RESTORE_CLOSED(6);
 
     private final int code;
 
     CopyKind(int code) {
         this.code = code;
+    }
+
+    /** Returns the kind that writes an entry of another switch. */
+    public static CopyKind restoring(ConnectionEntry entry) {
+        if (entry.isClient()) {
+            return CLIENT;
+        }
+        return entry.is(ConnectionEntry.CLOSED) ? RESTORE_CLOSED : RESTORE;
     }
 
     /** Returns the value of the frame's service index. */

@@ -37,6 +37,9 @@ public final class Sweep {
     /** A copy can arrive before this node applies the change that starts to track its listener. */
     private static final Duration OBSOLETE_GRACE = Duration.ofSeconds(30);
 
+    /** No datapath keeps an entry longer after a FIN or RST. */
+    private static final Duration CLOSED_TIMEOUT_MAX = Duration.ofMinutes(15);
+
     /** An expiry time is rounded, and a listing takes time, so a smaller difference does not indicate a packet. */
     private static final long TCP_EXPIRY_TOLERANCE_SECONDS = 5;
 
@@ -117,10 +120,10 @@ public final class Sweep {
             counts.merge(new EntryCounts.Key(entry.pool(), entry.protocol()), 1L, Long::sum);
         }
         boolean carried = relevance == Relevance.CURRENT && entry.is(ConnectionEntry.CARRIED);
-        if (entry.is(ConnectionEntry.CLOSED)) {
-            return carried
-                    ? Optional.of(refreshHalfClosed(entry, new Note(key, Phase.CLOSING, 0, now, expiresAt), note))
-                    : Optional.empty();
+        // Linux gives a restored closed entry the timeout of an open one, so that one ages like any copy.
+        if (entry.is(ConnectionEntry.CLOSED) && (carried || expiresAt - now <= CLOSED_TIMEOUT_MAX.toSeconds())) {
+            var fresh = new Note(key, Phase.CLOSING, 0, now, expiresAt);
+            return Optional.of(carried ? refreshHalfClosed(entry, fresh, note) : fresh);
         }
         if (relevance == Relevance.OBSOLETE) {
             return Optional.of(awaitGrace(entry, new Note(key, Phase.OBSOLETE, 0, now, expiresAt), note));

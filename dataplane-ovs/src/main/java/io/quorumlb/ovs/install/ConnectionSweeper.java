@@ -103,6 +103,7 @@ public final class ConnectionSweeper {
 
     /** Deletions and closing copies come first, because they are wrong once a client has reused the ports. */
     private void perform(Sweep.Decision decision, SweepRules rules) throws DatapathException {
+        table.send(rules.replication(), CopyKind.RESTORE_CLOSED, decision.halfClosed());
         table.send(rules.replication(), CopyKind.CLOSE, decision.halfClosed());
         // Only the flows know the entries for replies. A closing copy makes those expire.
         table.receive(rules.replication().tag(), CopyKind.CLOSE, decision.expired());

@@ -7,6 +7,7 @@ import io.quorumlb.ovs.connection.StoredClient;
 import io.quorumlb.ovs.connection.StoredEntry;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -53,10 +54,11 @@ public interface ConnectionTable {
      * @throws DatapathException if the switch rejected a request or did not respond
      */
     default void restore(long tag, List<ConnectionEntry> entries) throws DatapathException {
-        Map<Boolean, List<ConnectionEntry>> isClient =
-                entries.stream().collect(Collectors.partitioningBy(ConnectionEntry::isClient));
-        receive(tag, CopyKind.RESTORE, isClient.getOrDefault(false, List.of()));
-        receive(tag, CopyKind.CLIENT, isClient.getOrDefault(true, List.of()));
+        Map<CopyKind, List<ConnectionEntry>> byKind =
+                entries.stream().collect(Collectors.groupingBy(CopyKind::restoring, TreeMap::new, Collectors.toList()));
+        for (var part : byKind.entrySet()) {
+            receive(tag, part.getKey(), part.getValue());
+        }
     }
 
     /**

@@ -46,10 +46,11 @@ public final class TableMerge {
                         .toList();
     }
 
+    /** Includes closed entries, whose connections may be half-closed. */
     private static List<ConnectionEntry> established(ConnectionTable table, int part) throws DatapathException {
         return table.read(part).stream()
                 .map(StoredEntry::entry)
-                .filter(entry -> entry.is(ConnectionEntry.ESTABLISHED) && !entry.is(ConnectionEntry.CLOSED))
+                .filter(entry -> entry.is(ConnectionEntry.ESTABLISHED))
                 .toList();
     }
 
@@ -61,7 +62,7 @@ public final class TableMerge {
         int parts = table.parts();
         for (int part = 0; part < parts; part++) {
             for (ConnectionEntry entry : established(table, part)) {
-                if (entry.is(ConnectionEntry.CARRIED)) {
+                if (entry.is(ConnectionEntry.CARRIED) && !entry.is(ConnectionEntry.CLOSED)) {
                     carriedConnections.set(connectionHash(entry));
                     carriedEntries.set(entryHash(entry));
                 }

@@ -51,7 +51,7 @@ final class ConnectionDecisionFlows {
         }
         table.add(
                 90,
-                FLAGS.on(KNOWN | ESTABLISHED).off(CARRIED | CLOSED).match(),
+                FLAGS.on(KNOWN | ESTABLISHED).off(CARRIED).match(),
                 FLAGS.on(CARRIED).set(),
                 write(MARK));
         table.add(80, FLAGS.on(KNOWN).match());

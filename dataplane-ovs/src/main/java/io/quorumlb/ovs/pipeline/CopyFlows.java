@@ -10,6 +10,7 @@ import static io.quorumlb.ovs.pipeline.ConnectionState.ESTABLISH;
 import static io.quorumlb.ovs.pipeline.ConnectionState.ESTABLISHED;
 import static io.quorumlb.ovs.pipeline.ConnectionState.FLAGS;
 import static io.quorumlb.ovs.pipeline.ConnectionState.LABEL;
+import static io.quorumlb.ovs.pipeline.ConnectionState.MARK;
 import static io.quorumlb.ovs.pipeline.ConnectionState.MARK_FLAGS;
 import static io.quorumlb.ovs.pipeline.ConnectionState.MEMBER;
 import static io.quorumlb.ovs.pipeline.ConnectionState.OPERATION;
@@ -153,6 +154,17 @@ final class CopyFlows {
                 List.of(established.on(CLOSED).set(), repeated, write(CLOSE)),
                 flows);
         apply(100, close, List.of(established.on(CLOSED).set(), write(CLOSE)), flows);
+
+        Match restoreClosed = ConnectionState.is(CopyKind.RESTORE_CLOSED).match();
+        apply(
+                100,
+                restoreClosed.with(Field.CT_MARK, 0),
+                List.of(established.on(CLOSED).set(), repeated, write(MARK)),
+                flows);
+        List<Action> asItIs = new ArrayList<>(ConnectionState.loadEntry());
+        asItIs.addAll(List.of(repeated, write(MARK)));
+        apply(95, restoreClosed.with(Field.CT_MARK, CLOSED, CLOSED), asItIs, flows);
+        ignore(90, restoreClosed, flows);
 
         Match restore = ConnectionState.is(CopyKind.RESTORE).match();
         ignore(120, restore.with(Field.CT_MARK, CLOSED, CLOSED), flows);

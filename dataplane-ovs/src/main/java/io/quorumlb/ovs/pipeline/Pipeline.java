@@ -164,7 +164,7 @@ public final class Pipeline {
             flows.addMiss(PipelineTable.ANSWERING_VIP);
             if (intent.replication().isPresent()) {
                 ReplyEntryFlows.addShared(intent, flows);
-                ReplyListenerFlows.addShared(intent.zones(), flows);
+                ReplyListenerFlows.addShared(intent, flows);
             }
         }
     }

@@ -6,6 +6,7 @@ import static io.quorumlb.ovs.pipeline.ConnectionState.CLOSED;
 import static io.quorumlb.ovs.pipeline.ConnectionState.ESTABLISH;
 import static io.quorumlb.ovs.pipeline.ConnectionState.ESTABLISHED;
 import static io.quorumlb.ovs.pipeline.ConnectionState.FLAGS;
+import static io.quorumlb.ovs.pipeline.ConnectionState.MARK;
 import static io.quorumlb.ovs.pipeline.ConnectionState.MARK_FLAGS;
 import static io.quorumlb.ovs.pipeline.ConnectionState.MEMBER;
 import static io.quorumlb.ovs.pipeline.ConnectionState.OPERATION;
@@ -75,18 +76,34 @@ final class ReplyEntryFlows {
                             .in(OPERATION.on(CLOSE).in(Headers.transport(family, Protocol.TCP))),
                     close(intent, family),
                     flows);
+            addHalfClosed(zones, family, flows);
             addRefresh(TcpFlags.plainAck(family), zones, flows);
             addRefresh(Headers.transport(family, Protocol.UDP), zones, flows);
         }
         flows.add(PipelineTable.ASKED_VIP, 10, Match.of(), COOKIE, Pipeline.goTo(PipelineTable.TTL));
     }
 
-    /** Keeps the flags that the member's packets have set, which {@link PipelineTable#STORE} would overwrite. */
-    private static List<Action> close(SwitchIntent intent, IpFamily family) {
-        Action commit = commit(
-                intent.zones().established(),
+    /** A restored closed entry refreshes or creates its reply entry, but never takes one from another listener. */
+    private static void addHalfClosed(ConntrackZones zones, IpFamily family, FlowList flows) {
+        Match restored = FLAGS.on(REPEATED | CLOSED).in(OPERATION.on(MARK).in(Headers.transport(family, Protocol.TCP)));
+        addStore(
+                91,
+                restored.with(Field.CT_STATE, 0, TRACKED),
+                List.of(new Action.Conntrack(zones.established(), PipelineTable.REPLY_STORE.id())),
+                flows);
+        addStore(90, restored.with(Field.CT_MARK, 0), List.of(commitClosed(zones)), flows);
+    }
+
+    private static Action commitClosed(ConntrackZones zones) {
+        return commit(
+                zones.established(),
                 new Action.Move(Field.REG3, 0, Field.CT_MARK, 0, LISTENER_BITS),
                 ConntrackFlows.mark(CLOSED));
+    }
+
+    /** Keeps the flags that the member's packets have set, which {@link PipelineTable#STORE} would overwrite. */
+    private static List<Action> close(SwitchIntent intent, IpFamily family) {
+        Action commit = commitClosed(intent.zones());
         List<Action> actions = new ArrayList<>(List.of(commit));
         // On the userspace datapath, the entry would stay for 15 minutes after a FIN from one side only.
         for (int turn = 0; intent.datapath() == DatapathType.NETDEV && turn < 2; turn++) {

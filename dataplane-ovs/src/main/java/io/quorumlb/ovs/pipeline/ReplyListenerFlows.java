@@ -4,6 +4,7 @@ import static io.quorumlb.ovs.pipeline.ConnectionState.CLOSED;
 
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Field;
@@ -60,8 +61,16 @@ final class ReplyListenerFlows {
     }
 
     /** Adds the flows that all shared ports have in common. */
-    static void addShared(ConntrackZones zones, FlowList flows) {
-        var table = new ReplyListenerFlows(zones, flows);
+    static void addShared(SwitchIntent intent, FlowList flows) {
+        var table = new ReplyListenerFlows(intent.zones(), flows);
+        if (intent.replication().filter(Replication::filling).isPresent()) {
+            // A filling node attracts no clients, but may still hold the member's gateway.
+            flows.add(
+                    PipelineTable.ANSWERING_VIP,
+                    110,
+                    Match.of().with(Field.REG3, 0),
+                    Cookie.of(Cookie.Kind.FILLING, 0, 0));
+        }
         for (IpFamily family : IpFamily.values()) {
             table.addTcp(family);
         }

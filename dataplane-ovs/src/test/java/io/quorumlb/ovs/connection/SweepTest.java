@@ -135,6 +135,13 @@ class SweepTest {
     }
 
     @Test
+    void halfClosedConnectionIsRefreshedAsSoonAsItMovesHere() {
+        var _ = sweep(0, 25, entry(TCP, 1, ESTABLISHED | CLOSED));
+        ConnectionEntry carried = entry(TCP, 1, LIVE | CLOSED);
+        assertEquals(List.of(carried), sweep(10, 28, carried).halfClosed());
+    }
+
+    @Test
     void emptiedTableLeavesThePeersCopiesAlone() {
         var _ = sweep(0, DAY, entry(TCP, 1, LIVE), entry(UDP, 2, LIVE));
         Decision decision = sweep(10, DAY);

@@ -172,7 +172,7 @@ class PipelineDocumentTest {
     private static SwitchIntent sharingReplicated() {
         SwitchIntent intent = sharing(IpFamily.IPV4);
         return intent.with(intent.listeners(), List.of(intent.pools().getFirst().with(PoolTracking.IDLE)))
-                .with(TwoNodes.replication(1));
+                .with(TwoNodes.replication(1).withFilling(true));
     }
 
     /** Returns a node on a shared link. Node 1 owns the VIP and has yielded it. */

@@ -24,7 +24,7 @@ public final class ConnectionCodec {
 
     private ConnectionCodec() {}
 
-    /** Encodes an entry without its flags, which describe the sender's switch. */
+    /** Encodes an entry without the flags that describe the sender's switch. */
     public static TransferredConnection toWire(ConnectionEntry entry) {
         return TransferredConnection.newBuilder()
                 .setProtocol(entry.protocol().number())
@@ -35,6 +35,7 @@ public final class ConnectionCodec {
                 .setMemberId(entry.member())
                 .setLabelHigh(entry.labelHigh())
                 .setLabelLow(entry.labelLow())
+                .setClosed(entry.is(ConnectionEntry.CLOSED))
                 .build();
     }
 
@@ -55,7 +56,7 @@ public final class ConnectionCodec {
                 WireField.number("connections.client_port", message.getClientPort(), 0, PORT_MAX),
                 IpAddress.ofBytes(message.getVip().toByteArray()),
                 WireField.number("connections.vip_port", message.getVipPort(), 0, PORT_MAX),
-                member | ConnectionEntry.ESTABLISHED,
+                member | ConnectionEntry.ESTABLISHED | (message.getClosed() ? ConnectionEntry.CLOSED : 0),
                 message.getLabelHigh(),
                 message.getLabelLow());
     }

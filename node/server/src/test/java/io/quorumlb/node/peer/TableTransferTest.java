@@ -75,10 +75,10 @@ class TableTransferTest {
         peer.connections = new TableSender(new FakeTable(List.of(many, List.of(), mixed)), () -> COMPLETE, List::of);
         var own = new FakeTable(List.of());
 
-        assertEquals(new NodeEvent.TableTransferred(NUMBER, many.size() + 1, true), pull(own));
+        assertEquals(new NodeEvent.TableTransferred(NUMBER, many.size() + 2, true), pull(own));
 
         List<ConnectionEntry> expected = new ArrayList<>(many);
-        expected.add(udp);
+        expected.addAll(mixed.subList(1, 3));
         assertEquals(expected, own.restored);
     }
 
@@ -242,7 +242,7 @@ class TableTransferTest {
         @Override
         public void receive(long tag, CopyKind kind, List<ConnectionEntry> entries) throws DatapathException {
             assertEquals(TAG, tag);
-            (kind == CopyKind.RESTORE ? restored : opened).addAll(entries);
+            (kind == CopyKind.OPEN ? opened : restored).addAll(entries);
         }
 
         @Override
