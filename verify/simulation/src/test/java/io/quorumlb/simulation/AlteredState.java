@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolUpgrade;
+import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.consensus.pool.Retention;
@@ -48,7 +49,7 @@ final class AlteredState {
     /** Returns the state as if connections went with their slots. */
     static ClusterState withoutHandovers(ClusterState state) {
         return withHistory(
-                state,
+                state.withHandovers(Handovers.NONE.withTag(state.handovers().tag())),
                 (_, generations) -> generations.stream()
                         .map(old -> old.withHandoverFrom(0).withRemembered(Remembered.NOTHING))
                         .toList());

@@ -87,6 +87,8 @@ final class BugInjector {
                         .filter(event -> !(event instanceof NodeEvent.NeighbourUpdates))
                         .map(BugInjector::silent)
                         .toList();
+            case IGNORES_EPOCHS -> altered(events, ConnectionBugs::withOneEpoch);
+            case OVERWRITES_PREVIOUS_OWNERS -> altered(events, ConnectionBugs::withLatestPreviousOwners);
             case IGNORES_RETENTION -> altered(events, AlteredState::withoutKeptMembers);
             case BUILDS_ANOTHER_COMING_TABLE ->
                 node.id.equals(world.nodes().getLast().id) ? altered(events, AlteredState::withAnotherUpgrade) : events;
@@ -159,6 +161,17 @@ final class BugInjector {
                 VipBugs.failBackWithGateways(node, effect);
                 yield Optional.of(effect);
             }
+            case ENDS_HANDOVERS_BY_TIMER -> {
+                ConnectionBugs.endHandoversByTimer(world, node, effect);
+                yield Optional.of(effect);
+            }
+            case SKIPS_TABLE_TRANSFER -> {
+                if (effect instanceof NodeEffect.PullTable pull) {
+                    node.deliver(node.life(), new NodeEvent.TableTransferred(pull.number(), 0, true));
+                    yield Optional.empty();
+                }
+                yield Optional.of(effect);
+            }
             case HOLDS_NEVER_END ->
                 effect instanceof NodeEffect.Propose(Command.AdvanceClock _) ? Optional.empty() : Optional.of(effect);
             default -> Optional.of(effect);
@@ -190,6 +203,10 @@ final class BugInjector {
     /** Returns true if the copy of a connection reaches its receiver. */
     boolean delivers(Packet copy) {
         return planted != PlantedBug.DROPS_COPIES || copy.get(Field.NSH_SI) != CopyKind.OPEN.code();
+    }
+
+    boolean sweeps() {
+        return planted != PlantedBug.NEVER_SWEEPS;
     }
 
     /** Returns what a switch makes of a bundle. */

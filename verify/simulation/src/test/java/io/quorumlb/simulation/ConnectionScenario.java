@@ -2,7 +2,11 @@ package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import java.time.Duration;
@@ -88,14 +92,31 @@ final class ConnectionScenario {
         });
     }
 
-    /** Stops the changes, and returns a last one that restores the first listener for the convergence check. */
-    List<Command> stopChanges() {
+    void stopChanges() {
         changing = false;
-        return List.of(new Command.SetListener(
-                SimTopology.POOL,
-                world.topology
-                        .listener(SimTopology.LISTENER, world.topology.vip())
-                        .withWhenEmpty(world.settings.whenEmpty())));
+    }
+
+    /** Returns the commands that give the first listener the settings that the convergence check expects. */
+    List<Command> restoreListener() {
+        Model model = world.checks.canon.latest().model();
+        List<Member> members = model.presentMembersOf(
+                model.pool(SimTopology.POOL).orElseThrow().id());
+        // A listener cannot move to an empty pool.
+        List<Command> fill = members.isEmpty()
+                ? List.of(world.topology.createMember(1, 1))
+                : List.of(
+                        Command.setMemberAdmin(
+                                SimTopology.POOL, members.getFirst().name(), AdminState.ENABLED),
+                        Command.setMemberWeight(
+                                SimTopology.POOL, members.getFirst().name(), 1));
+        return Stream.concat(
+                        fill.stream(),
+                        Stream.of(new Command.SetListener(
+                                SimTopology.POOL,
+                                world.topology
+                                        .listener(SimTopology.LISTENER, world.topology.vip())
+                                        .withWhenEmpty(world.settings.whenEmpty()))))
+                .toList();
     }
 
     /** Returns the commands after which nothing is tracked for long. */
@@ -123,6 +144,10 @@ final class ConnectionScenario {
     }
 
     private Optional<String> leftOver() {
+        Handovers handovers = world.checks.canon.latest().handovers();
+        if (!handovers.pools().isEmpty() || !handovers.listeners().isEmpty()) {
+            return Optional.of("handovers are still open: " + handovers);
+        }
         return world.nodes().stream()
                 .flatMap(
                         node -> node.ovs.entries().stream().map(entry -> "%s still holds %s".formatted(node.id, entry)))

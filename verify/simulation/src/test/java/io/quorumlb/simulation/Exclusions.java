@@ -1,7 +1,6 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
@@ -40,7 +39,7 @@ final class Exclusions {
     /** The reasons for which a connection may break. */
     enum Reason {
         MEMBER_FAILED,
-        /** A drain ended with the member's deletion, or an operator removed the connection's source address. */
+        /** An operator deleted a member that took no new connections, which ends a drain, or removed a source address. */
         CUT_BY_OPERATOR,
         IDLE_TIMEOUT,
         /** A packet passed a node that had missed a change or was cut off from the other switches. */
@@ -185,7 +184,7 @@ final class Exclusions {
             note(
                     new Condition.DeletedAfterDrain(
                             SimTopology.host(member.key().ipv4().orElseThrow())),
-                    deleted && member.admin() == AdminState.DRAINED);
+                    deleted && !(member.acceptsTraffic() && isEligible(before, member)));
         }
         Set<IpAddress> sources = Set.copyOf(sources(model).toList());
         sources(before.model())
@@ -194,6 +193,12 @@ final class Exclusions {
                 Condition.Cluster.MODE_CHANGE,
                 before.model().pools().values().stream()
                         .anyMatch(pool -> model.forwardingOf(pool.id()) != pool.forwarding()));
+    }
+
+    private static boolean isEligible(ClusterState state, Member member) {
+        return state.generation(member.poolId()).stream()
+                .flatMap(generation -> generation.eligible().stream())
+                .anyMatch(eligible -> eligible.id() == member.id());
     }
 
     private static Stream<IpAddress> sources(Model model) {

@@ -38,6 +38,16 @@ enum PlantedBug {
     CONNECTIONS_GO_WITH_SLOTS,
     /** The copy of a new connection is lost, so the peers learn of it only from the sweep. */
     DROPS_COPIES,
+    /** A node with an empty switch takes its table for complete without fetching any entry. */
+    SKIPS_TABLE_TRANSFER,
+    /** The entries of an earlier handover count in the next one. */
+    IGNORES_EPOCHS,
+    /** A handover ends a fixed time after its change, whatever connections are left. */
+    ENDS_HANDOVERS_BY_TIMER,
+    /** A second change overwrites the previous owners of the first. */
+    OVERWRITES_PREVIOUS_OWNERS,
+    /** No sweep runs, so stale entries stay and the copies of UDP flows expire. */
+    NEVER_SWEEPS,
     /** Every failed health check counts as a host that does not respond. */
     FAILED_CHECK_IS_DEATH,
     /** The switches release the connections that a generation keeps for a failed member. */

@@ -124,6 +124,9 @@ final class SimNode {
                 world.log.freeze(this);
             }
             wake();
+            if (world.mischief.sweeps()) {
+                new SimSweep(world, this).start();
+            }
         }
     }
 

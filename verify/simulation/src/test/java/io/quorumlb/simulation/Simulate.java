@@ -50,7 +50,7 @@ final class Simulate {
             System.err.println("invalid arguments: " + e.getMessage());
         }
         System.err.println(
-                "usage: simulate (SEED [--clients api] | --seeds COUNT [--from SEED]) [--nodes N] [--profile connections] [--planted FAULT]");
+                "usage: simulate (SEED [--clients api] [--transcript brief] | --seeds COUNT [--from SEED] [--reports N]) [--nodes N] [--profile connections] [--planted FAULT]");
         return 64;
     }
 
@@ -78,9 +78,17 @@ final class Simulate {
         };
     }
 
+    private Transcript transcript() {
+        return switch (options.getOrDefault("--transcript", "full")) {
+            case "full" -> Transcript.to(out::println);
+            case "brief" -> Transcript.brief(out::println);
+            default -> throw new IllegalArgumentException("--transcript must be full or brief");
+        };
+    }
+
     private int one() {
         var settings = settings(number("seed", 1), (int) number("--nodes", 3));
-        var result = Simulation.run(settings, planted(), Transcript.to(out::println), clients());
+        var result = Simulation.run(settings, planted(), transcript(), clients());
         out.println(FailureReport.line(result));
         return result.violation().isPresent() ? 1 : 0;
     }
@@ -96,7 +104,9 @@ final class Simulate {
             failed.addAll(part(from, count - count / 5, 3));
             failed.addAll(part(from, count / 5, 5));
         }
-        failed.stream().limit(TRANSCRIPTS_MAX).forEach(result -> out.println(FailureReport.text(result, planted())));
+        failed.stream()
+                .limit(number("--reports", TRANSCRIPTS_MAX))
+                .forEach(result -> out.println(FailureReport.text(result, planted())));
         out.println("runs in which each event was logged: " + saidIn);
         out.println("connections: " + connections);
         out.printf(

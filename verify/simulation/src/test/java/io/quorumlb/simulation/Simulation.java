@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Runs one seed: start, configure, faults, heal, converge. */
@@ -16,6 +17,7 @@ final class Simulation {
     private static final Duration SETUP_MAX = Duration.ofSeconds(30);
     private static final Duration STAYS = Duration.ofMillis(1500);
     private static final Duration LOOKS_EVERY = Duration.ofMillis(100);
+    private static final Duration LAST_WRITES = Duration.ofSeconds(2);
     private static final int CONNECTIONS_FEW = 30;
     private static final int CONNECTIONS_MANY = 200;
 
@@ -41,7 +43,15 @@ final class Simulation {
             long generations,
             int acknowledged,
             SortedMap<String, Integer> said,
-            SortedMap<String, Integer> connections) {}
+            SortedMap<String, Integer> connections) {
+        /** Returns the number of connections by outcome in several runs. */
+        static SortedMap<String, Integer> connections(List<Result> results) {
+            SortedMap<String, Integer> sums = new TreeMap<>();
+            results.forEach(
+                    result -> result.connections.forEach((outcome, count) -> sums.merge(outcome, count, Integer::sum)));
+            return sums;
+        }
+    }
 
     /** By then every switch has what a write has changed. */
     private static final Duration VIP_CHANGES = Duration.ofSeconds(5);
@@ -131,8 +141,10 @@ final class Simulation {
         ownership.planMoves(world.settings.faults());
         nemesis.plan(world.settings.faults());
         world.run(world.settings.faults());
+        scenario.stopChanges();
         nemesis.healAll();
-        configureAndConverge(scenario.stopChanges());
+        world.run(LAST_WRITES);
+        configureAndConverge(scenario.restoreListener());
         traffic.finish();
         configureAndConverge(scenario.quiesce());
         scenario.requireCleanUp();

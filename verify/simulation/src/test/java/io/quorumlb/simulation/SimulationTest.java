@@ -97,13 +97,14 @@ class SimulationTest {
                 .toList();
         System.err.printf(
                 Locale.ROOT,
-                "simulation: %d nodes, seeds %d to %d: %d failed, %.1f s, %.1f M events%n",
+                "simulation: %d nodes, seeds %d to %d: %d failed, %.1f s, %.1f M events; connections: %s%n",
                 nodes,
                 from,
                 from + count - 1,
                 failed.size(),
                 (System.nanoTime() - start) / 1e9,
-                results.stream().mapToLong(Simulation.Result::events).sum() / 1e6);
+                results.stream().mapToLong(Simulation.Result::events).sum() / 1e6,
+                Simulation.Result.connections(results));
         if (!failed.isEmpty()) {
             List<String> texts =
                     new ArrayList<>(failed.stream().map(FailureReport::line).toList());

@@ -6,6 +6,7 @@ import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.pipeline.Cookie;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -35,7 +36,8 @@ final class SlotOwners {
     static SortedMap<Integer, List<Integer>> of(Collection<Flow> flows) {
         SortedMap<Integer, SortedMap<Integer, Integer>> found = new TreeMap<>();
         for (Flow flow : flows) {
-            if (flow.key().table() == SLOTS_TABLE) {
+            // During a handover to fewer slots, the switch repeats the table for the earlier slot count.
+            if (flow.key().table() == SLOTS_TABLE && !Cookie.isKind(flow.cookie(), Cookie.Kind.HANDOVER_SLOT)) {
                 long pool = matched(flow, Field.REG0);
                 long slot = matched(flow, Field.REG1);
                 if (pool >= 0 && slot >= 0) {
@@ -64,7 +66,7 @@ final class SlotOwners {
     /** Returns the owner of a slot. */
     static int owner(SortedMap<Integer, List<Integer>> held, int set, int slot) {
         List<Integer> owners = held.getOrDefault(set, List.of());
-        return slot < owners.size() ? owners.get(slot) : SlotTable.NO_OWNER;
+        return owners.isEmpty() ? SlotTable.NO_OWNER : owners.get(slot % owners.size());
     }
 
     private static long matched(Flow flow, Field field) {

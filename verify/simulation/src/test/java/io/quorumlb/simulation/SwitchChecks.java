@@ -288,8 +288,10 @@ final class SwitchChecks {
         if (fate.slot() < 0 || fate.member().isEmpty()) {
             return Optional.of("client %d on %s is dropped".formatted(fate.client(), node.id));
         }
-        TableMember owner =
-                committed.generation().member(owners.get(fate.slot())).orElseThrow();
+        TableMember owner = committed
+                .generation()
+                .member(owners.get(fate.slot() % owners.size()))
+                .orElseThrow();
         Forwarding mode = canon.latest().model().forwardingOf(pool);
         int host = SimTopology.host(owner.key().ipv4().orElseThrow());
         var wanted = new PacketCorpus.Destination(

@@ -16,18 +16,25 @@ final class Transcript {
 
     private final Consumer<String> lines;
     private final boolean on;
+    private final boolean detailed;
 
-    private Transcript(Consumer<String> lines, boolean on) {
+    private Transcript(Consumer<String> lines, boolean on, boolean detailed) {
+        this.detailed = detailed;
         this.lines = lines;
         this.on = on;
     }
 
     static Transcript none() {
-        return new Transcript(_ -> {}, false);
+        return new Transcript(_ -> {}, false, false);
     }
 
     static Transcript to(Consumer<String> lines) {
-        return new Transcript(lines, true);
+        return new Transcript(lines, true, true);
+    }
+
+    /** Returns a transcript without the nodes' input events, probes, gossip and polls. */
+    static Transcript brief(Consumer<String> lines) {
+        return new Transcript(lines, true, false);
     }
 
     void add(long nanos, String node, Supplier<String> what) {
@@ -37,7 +44,7 @@ final class Transcript {
     }
 
     void events(long nanos, SimNode node, List<NodeEvent> events) {
-        if (on) {
+        if (detailed) {
             for (NodeEvent event : events) {
                 if (!(event instanceof NodeEvent.Tick)) {
                     add(nanos, node.id.value(), () -> "<- " + shortened(TranscriptFormat.of(event)));
@@ -47,7 +54,10 @@ final class Transcript {
     }
 
     void effect(long nanos, SimNode node, NodeEffect effect) {
-        if (on) {
+        if (detailed
+                || effect instanceof NodeEffect.LogEvent
+                || effect instanceof NodeEffect.Propose
+                || effect instanceof NodeEffect.ChangeSwitch) {
             add(nanos, node.id.value(), () -> "-> " + shortened(TranscriptFormat.of(effect)));
         }
     }
