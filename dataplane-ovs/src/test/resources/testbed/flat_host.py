@@ -5,6 +5,9 @@ usage: flat_host.py NAME
 serve PORT                                  serves TCP and UDP on all addresses of both families
 open ADDRESS PORT SECONDS [SOURCE_PORT]     opens a TCP connection; prints its ID and the server's greeting
 echo ID BYTES SECONDS                       sends bytes on a connection and reads them back
+speak PORT                                  sends one byte on the served connection from a client port
+abort PORT                                  resets the served connection from a client port
+hear ID SECONDS                             reads one byte from a connection
 close ID                                    resets a connection
 finish ID                                   sends a FIN and waits for the server's
 udp ADDRESS PORT BYTES SECONDS [SOURCE_PORT]  sends a datagram; prints 0 and the server's greeting
@@ -29,6 +32,7 @@ IP_PKTINFO = 8
 # How long "resolve" listens for further responses after the expected ones.
 SETTLE_SECONDS = 0.3 * float(os.environ.get("SLOWNESS", "1"))
 connections = []
+served = {}
 
 
 def family(address):
@@ -44,6 +48,7 @@ def greeting(own, peer):
 
 
 def serve_connection(connection, peer):
+    served[peer[1]] = connection
     with contextlib.suppress(OSError), connection:
         connection.sendall(greeting(connection.getsockname()[0], peer))
         while data := connection.recv(65536):
@@ -127,6 +132,21 @@ def echo(number, size, seconds):
         raise (failures[0] if failures else EOFError()) from None
 
 
+def speak(port):
+    served[int(port)].sendall(b"!")
+
+
+def abort(port):
+    served[int(port)].setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    # Wakes the serving thread, which closes the socket.
+    served[int(port)].shutdown(socket.SHUT_RD)
+
+
+def hear(number, seconds):
+    connections[int(number) - 1].settimeout(float(seconds))
+    receive(connections[int(number) - 1], 1)
+
+
 def close(number):
     connections[int(number) - 1].close()
 
@@ -204,7 +224,7 @@ def send(frame):
 
 
 COMMANDS = {"serve": serve, "open": open_connection, "echo": echo, "close": close, "udp": udp, "ping": ping,
-            "finish": finish, "resolve": resolve, "send": send}
+            "finish": finish, "speak": speak, "abort": abort, "hear": hear, "resolve": resolve, "send": send}
 for line in sys.stdin:
     command, *words = line.split()
     try:

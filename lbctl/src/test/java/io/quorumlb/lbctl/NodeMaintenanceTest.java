@@ -68,9 +68,8 @@ class NodeMaintenanceTest {
     }
 
     @Test
-    void maintenanceWaitsForTheNewVipOwnerAndWarnsAboutSourceNatConnections() throws TextFormat.ParseException {
-        String vip = GIVEN_AWAY
-                + "vips { address: '10.20.0.50' source_nat: true owner: '%s' state: VIP_STATE_%s } packets: 7 ";
+    void maintenanceWaitsForTheNewVipOwner() throws TextFormat.ParseException {
+        String vip = GIVEN_AWAY + "vips { address: '10.20.0.50' owner: '%s' state: VIP_STATE_%s } packets: 7 ";
         progress(
                 vip.formatted("n2", "ANSWERED") + "packets_age_millis: 9000",
                 vip.formatted("n3", "UNANSWERED"),
@@ -79,10 +78,7 @@ class NodeMaintenanceTest {
         CommandResult ran = run("node maintenance on n2").endsWith(ExitCode.SUCCESS);
 
         assertTrue(ran.err().contains("lbctl: VIPs moved to n3\n"), ran.err());
-        assertEquals(
-                "n2 can be restarted, which breaks the idle source NAT connections that it still has for VIP 10.20.0.50;"
-                        + " it stays in maintenance until 'lbctl node maintenance off n2'\n",
-                ran.out());
+        assertEquals("n2 can be restarted; it stays in maintenance until 'lbctl node maintenance off n2'\n", ran.out());
     }
 
     @Test

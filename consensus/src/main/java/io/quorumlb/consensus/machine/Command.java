@@ -252,14 +252,11 @@ public sealed interface Command {
      * Assigns owned VIPs to nodes, all with one new ownership revision. The configuration revision does not change.
      *
      * @param assignments the new owners; the command is rejected if one of them may not receive traffic
-     * @param lost the nodes that no longer forward, which are removed from the previous owners of all VIPs
-     * @param expiredRevision the VIPs whose previous owners {@linkplain VipOwner#previousOwnersSeeNewFlows see new
-     *     flows} lose them if their ownership revision is at most this
+     * @param lost the nodes that no longer forward, which are no previous owner of any VIP afterwards
      * @param reason a readable explanation
      * @param atMillis the time of the proposal, in milliseconds since 1970; 0 if unspecified
      */
-    record AssignVips(
-            List<VipAssignment> assignments, SortedSet<NodeId> lost, long expiredRevision, String reason, long atMillis)
+    record AssignVips(List<VipAssignment> assignments, SortedSet<NodeId> lost, String reason, long atMillis)
             implements Command {
         public AssignVips {
             assignments = List.copyOf(assignments);
@@ -268,7 +265,7 @@ public sealed interface Command {
 
         /** Creates the command for moves between working nodes. */
         public AssignVips(List<VipAssignment> assignments, String reason) {
-            this(assignments, new TreeSet<>(), 0, reason, 0);
+            this(assignments, new TreeSet<>(), reason, 0);
         }
     }
 
@@ -521,8 +518,7 @@ public sealed interface Command {
         return switch (this) {
             case CommitGeneration commit -> commit.withAtMillis(millis);
             case TrackSlots(var planned) -> new TrackSlots(planned.withAtMillis(millis));
-            case AssignVips assign ->
-                new AssignVips(assign.assignments(), assign.lost(), assign.expiredRevision(), assign.reason(), millis);
+            case AssignVips assign -> new AssignVips(assign.assignments(), assign.lost(), assign.reason(), millis);
             default -> this;
         };
     }

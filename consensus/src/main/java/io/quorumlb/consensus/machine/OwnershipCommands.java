@@ -6,7 +6,6 @@ import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.net.IpAddress;
-import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,13 +32,9 @@ final class OwnershipCommands {
             owners.put(
                     assignment.vip(),
                     current.map(owner -> owner.movedTo(assignment.owner(), revision))
-                            .orElseGet(() -> new VipOwner(assignment.owner(), revision, List.of())));
+                            .orElseGet(() -> new VipOwner(assignment.owner(), revision, Optional.empty())));
             lastRevision = revision;
         }
-        owners.replaceAll((vip, owner) ->
-                owner.revision() <= command.expiredRevision() && VipOwner.previousOwnersSeeNewFlows(state.model(), vip)
-                        ? new VipOwner(owner.node(), owner.revision(), List.of())
-                        : owner);
         Ownership after = new Ownership(owners, lastRevision, before.links())
                 .withoutPreviousOwners(node -> command.lost().contains(node) || !isMember(state, node));
         return new ApplyResult(state.withOwnership(after), new Outcome.Done(0, state.revision()));

@@ -79,7 +79,7 @@ public record Ownership(
     /** Returns the ownership without previous owners that no longer forward. Owners and revisions stay. */
     public Ownership withoutPreviousOwners(Predicate<NodeId> lost) {
         SortedMap<IpAddress, VipOwner> next = new TreeMap<>(vips);
-        next.replaceAll((_, owner) -> owner.withoutPreviousOwners(lost));
+        next.replaceAll((_, owner) -> owner.withoutPreviousOwner(lost));
         return new Ownership(next, lastRevision, links);
     }
 

@@ -16,6 +16,7 @@ import io.quorumlb.proto.v1.SetNodeLinks;
 import io.quorumlb.proto.v1.SnapshotVipOwner;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,7 +33,8 @@ public final class OwnershipCodec {
                         .setAddress(vip.toString())
                         .setOwner(owner.node().value())
                         .setRevision(owner.revision())
-                        .addAllPreviousOwners(names(owner.previousOwners()))));
+                        .setPreviousOwner(
+                                owner.previousOwner().map(NodeId::value).orElse(""))));
         message.setLastVipRevision(ownership.lastRevision()).addAllNodeLinks(nodeLinks(ownership.links()));
     }
 
@@ -44,7 +46,9 @@ public final class OwnershipCodec {
             var owner = new VipOwner(
                     WireField.parse("snapshot.vip_owners.owner", entry.getOwner(), NodeId::new),
                     entry.getRevision(),
-                    nodes("snapshot.vip_owners.previous_owners", entry.getPreviousOwnersList()));
+                    Optional.of(entry.getPreviousOwner())
+                            .filter(name -> !name.isEmpty())
+                            .map(name -> WireField.parse("snapshot.vip_owners.previous_owner", name, NodeId::new)));
             if (owners.put(vip, owner) != null) {
                 throw new IllegalArgumentException("snapshot.vip_owners names %s twice".formatted(vip));
             }
@@ -55,7 +59,6 @@ public final class OwnershipCodec {
     static AssignVips toWire(Command.AssignVips command) {
         var message = AssignVips.newBuilder()
                 .addAllLost(names(command.lost()))
-                .setExpiredRevision(command.expiredRevision())
                 .setReason(command.reason())
                 .setAtMillis(command.atMillis());
         for (VipAssignment assignment : command.assignments()) {
@@ -79,7 +82,6 @@ public final class OwnershipCodec {
                                         : OptionalLong.empty()))
                         .toList(),
                 new TreeSet<>(nodes("assign_vips.lost", message.getLostList())),
-                message.getExpiredRevision(),
                 message.getReason(),
                 message.getAtMillis());
     }

@@ -133,7 +133,6 @@ public final class RandomCommands {
                                 vip, node, owning.nextBoolean() ? OptionalLong.of(0) : OptionalLong.empty()))
                         .toList(),
                 new TreeSet<>(owning.nextBoolean() ? List.of() : List.of(new NodeId("n1"))),
-                owning.nextInt(2),
                 "drawn",
                 owning.nextInt(10_000));
     }

@@ -92,36 +92,24 @@ class VipOwnershipTest {
     }
 
     @Test
-    void movesFormAChainOfPreviousOwnersWithoutLoops() {
+    void moveRecordsThePreviousOwnerAndKeepsTheConfigurationRevision() {
         long revision = state.revision();
         List.of(N1, N2, N3).forEach(node -> commit(move(VIP, node)));
-        assertEquals(new VipOwner(N3, 3, List.of(N2, N1)), owner(VIP));
 
-        commit(move(VIP, N1));
-
-        assertEquals(new VipOwner(N1, 4, List.of(N3, N2)), owner(VIP));
-        assertEquals(
-                List.of(Optional.of(N3), Optional.empty(), Optional.of(N2), Optional.empty(), Optional.empty()),
-                NODES.stream().map(owner(VIP)::predecessorOf).toList());
+        assertEquals(new VipOwner(N3, 3, Optional.of(N2)), owner(VIP));
+        assertEquals(state, SnapshotCodec.fromWire(SnapshotCodec.toWire(state)));
         assertEquals(revision, state.revision());
-    }
-
-    @Test
-    void fourthMoveForgetsTheOldestOwner() {
-        NODES.forEach(node -> commit(move(VIP, node)));
-
-        assertEquals(List.of(N4, N3, N2), owner(VIP).previousOwners());
     }
 
     @Test
     void operatorsMoveToTheOwnerChangesNothingButTheLeadersRenewsTheRevision() {
         commit(move(VIP, N1));
         commit(move(VIP, N1));
-        assertEquals(new VipOwner(N1, 1, List.of()), owner(VIP));
+        assertEquals(new VipOwner(N1, 1, Optional.empty()), owner(VIP));
 
         commit(new Command.AssignVips(List.of(new VipAssignment(VIP, N1, OptionalLong.of(1))), "renewal"));
 
-        assertEquals(new VipOwner(N1, 2, List.of()), owner(VIP));
+        assertEquals(new VipOwner(N1, 2, Optional.empty()), owner(VIP));
     }
 
     @Test
@@ -136,7 +124,6 @@ class VipOwnershipTest {
                         .map(vip -> new VipAssignment(vip, N2, OptionalLong.of(1)))
                         .toList(),
                 new TreeSet<>(List.of(N1)),
-                0,
                 "n1 is dead",
                 0);
         commit(move(OTHER, N3));
@@ -145,7 +132,8 @@ class VipOwnershipTest {
         commit(failover);
 
         assertEquals(
-                Map.of(VIP, new VipOwner(N2, 3, List.of()), OTHER, new VipOwner(N3, 2, List.of())), state.vipOwners());
+                Map.of(VIP, new VipOwner(N2, 3, Optional.empty()), OTHER, new VipOwner(N3, 2, Optional.empty())),
+                state.vipOwners());
     }
 
     @Test
@@ -157,7 +145,7 @@ class VipOwnershipTest {
         assertEquals(Map.of(), state.vipOwners());
         commit(listener("tcp", VIP, Protocol.TCP));
         commit(move(VIP, N2));
-        assertEquals(new VipOwner(N2, 1_800_000_001L, List.of()), owner(VIP));
+        assertEquals(new VipOwner(N2, 1_800_000_001L, Optional.empty()), owner(VIP));
 
         state = backup;
         commit(move(VIP, N3).proposedAt(1_800_000_060_000L));
@@ -174,19 +162,6 @@ class VipOwnershipTest {
     }
 
     @Test
-    void onlyVipsWithUdpSourceNatForgetTheirPreviousOwners() {
-        List.of(N1, N2).forEach(node -> List.of(VIP, OTHER).forEach(vip -> commit(move(vip, node))));
-        long revision = owner(OTHER).revision();
-
-        commit(new Command.AssignVips(List.of(), new TreeSet<>(), revision - 1, "before the move", 0));
-        assertEquals(List.of(N1), owner(OTHER).previousOwners());
-        commit(new Command.AssignVips(List.of(), new TreeSet<>(), revision, "expired", 0));
-
-        assertEquals(new VipOwner(N2, revision, List.of()), owner(OTHER));
-        assertEquals(List.of(N1), owner(VIP).previousOwners());
-    }
-
-    @Test
     void removedNodeIsForgottenAndCannotReturnThroughALateEntry() {
         commit(move(VIP, N1));
         commit(move(VIP, N2));
@@ -195,7 +170,7 @@ class VipOwnershipTest {
         commit(new Command.RemoveNode(N1));
         commit(late);
 
-        assertEquals(List.of(), owner(VIP).previousOwners());
+        assertEquals(Optional.empty(), owner(VIP).previousOwner());
         assertFalse(state.nodeLinks().containsKey(N1));
         assertEquals(
                 "node n1 cannot own VIP 10.20.0.50 because it is not in the cluster: choose another node",

@@ -7,7 +7,7 @@ import io.quorumlb.net.Protocol;
  * An entry of the connection table: a conntrack entry from a client to a VIP, without translation.
  *
  * <p>The mark holds the member ID and the flags. The label holds the listener ID (bits 0-15), the pool ID (16-31) and a
- * detail (32-63): the epoch of the handover or, with source NAT, the source address. Source NAT also stores the
+ * detail (32-63): the epoch of the handover or, with source NAT, the {@link SourceAddressId}. Source NAT also stores the
  * client's MAC address (64-111) and the source port (112-127).
  *
  * @param mark the conntrack mark
@@ -37,6 +37,9 @@ public record ConnectionEntry(
 
     /** In the mark: this switch has counted the connection for its draining member. */
     public static final int COUNTED = 1 << 28;
+
+    /** In the mark: this switch's own source NAT entries translate the connection. */
+    public static final int NATIVE = 1 << 27;
 
     /** The lowest label bit of the pool ID. */
     public static final int POOL_OFFSET = 16;

@@ -47,7 +47,7 @@ public sealed interface ConntrackZones {
         return clientSide() - 2;
     }
 
-    /** Returns the zone of the connection table's entries for replies, which each switch derives by itself. */
+    /** Returns the zone of the connection table's entries for replies from shared member ports, which each switch derives. */
     default int replies() {
         return clientSide() - 3;
     }

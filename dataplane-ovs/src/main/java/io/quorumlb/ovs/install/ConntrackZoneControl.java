@@ -223,6 +223,9 @@ final class ConntrackZoneControl {
             if (zone == TABLE) {
                 zones.table(DatapathType.NETDEV).forEach(shard -> limits.put(shard, TrackedConnections.SHARD_MAX));
                 limits.put(zones.replies(), TrackedConnections.TABLE_MAX);
+            } else if (zone == zones.memberSide()) {
+                // It also holds the reply entries of the other nodes' connections.
+                limits.put(zone, TrackedConnections.SOURCE_NAT_MAX + TrackedConnections.TABLE_MAX);
             } else {
                 limits.putIfAbsent(
                         zone, isSourceNat(zone) ? TrackedConnections.SOURCE_NAT_MAX : TrackedConnections.MAX);

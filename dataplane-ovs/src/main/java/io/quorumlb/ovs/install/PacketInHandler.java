@@ -45,13 +45,23 @@ final class PacketInHandler {
             errorsForwarded.add(forwarded.isEmpty() ? 0 : 1);
             Optional<OutgoingFrame> lookUp =
                     intent.get().flatMap(installed -> IcmpErrorForwarder.lookUp(packet.frame(), installed));
-            return Stream.concat(forwarded.stream(), lookUp.stream()).toList();
+            Optional<PacketInResponse> sourceNat =
+                    intent.get().flatMap(installed -> SourceNatErrors.lookUp(packet, installed));
+            return Stream.concat(forwarded.stream(), Stream.concat(lookUp.stream(), sourceNat.stream()))
+                    .toList();
         }
         if (Cookie.isKind(cookie, Cookie.Kind.ERROR_MEMBER)) {
             int member = (int) packet.register(ErrorMemberFlows.MEMBER);
             return intent.get()
                     .map(installed -> IcmpErrorForwarder.toRecordedMember(packet.frame(), member, installed))
                     .orElse(List.of());
+        }
+        if (Cookie.isKind(cookie, Cookie.Kind.COPY_ERROR)) {
+            List<PacketInResponse> translated =
+                    intent.get().flatMap(installed -> SourceNatErrors.translate(packet, installed)).stream()
+                            .toList();
+            errorsForwarded.add(translated.size());
+            return translated;
         }
         if (Cookie.isKind(cookie, Cookie.Kind.RELEASE)) {
             return SourceNatResponder.release(packet, zones);

@@ -29,7 +29,7 @@ public final class PacketTracer {
     /** Keeps the hash non-zero: the slot is its lowest bits, and 0 means "not computed yet". */
     private static final int HASHED = 1 << 30;
 
-    private static final int CONNTRACK_PASSES_MAX = 8;
+    private static final int CONNTRACK_PASSES_MAX = 12;
 
     private final OvsBridge bridge;
 

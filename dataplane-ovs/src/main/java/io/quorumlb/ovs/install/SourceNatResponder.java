@@ -2,7 +2,6 @@ package io.quorumlb.ovs.install;
 
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.ConntrackZones;
-import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.openflow.PacketInResponse;
@@ -31,16 +30,14 @@ final class SourceNatResponder {
         if (!SourceNatFlows.releasesClientSide(packet.cookie())) {
             return List.of(flush(zones.memberSide(), tuple.get()));
         }
-        // Either TTL change ends the cycle if the entry survives.
-        Action ttl = packet.register(SourceNatFlows.STAGE) == SourceNatFlows.FROM_PEER
-                ? new Action.SetField(Field.IP_TTL, SourceNatFlows.PEER_TTL)
-                : new Action.DecTtl();
+        // The falling TTL ends the cycle if the entry survives.
         return List.of(
                 flush(zones.clientSide(), tuple.get()),
                 new PacketInResponse.Reinject(
                         packet.port(),
                         new OutgoingFrame(
-                                packet.frame(), List.of(ttl, new Action.Resubmit(PipelineTable.INGRESS.id())))));
+                                packet.frame(),
+                                List.of(new Action.DecTtl(), new Action.Resubmit(PipelineTable.INGRESS.id())))));
     }
 
     private static PacketInResponse flush(int zone, TransportFrame tuple) {

@@ -35,9 +35,14 @@ public final class IncomingFrame {
         return port;
     }
 
-    /** Returns the value that a register had when the packet was sent to the controller. */
+    /** Returns the value that a register or conntrack field had when the packet was sent to the controller. */
     public long register(Field register) {
         return fields.term(register).map(Match.Term::value).orElse(0L);
+    }
+
+    /** Returns bits 64-127 of such a field. */
+    public long high(Field field) {
+        return fields.term(field).map(Match.Term::high).orElse(0L);
     }
 
     /** Returns the frame, possibly truncated. */

@@ -128,15 +128,18 @@ final class ConnectionState {
 
     /** Returns the actions that select the table's zone for a packet from a client. */
     static List<Action> selectZone(SwitchIntent intent, Protocol protocol) {
+        return selectZone(intent, Headers.sourcePort(protocol));
+    }
+
+    /** Returns the actions that select the table's zone by the field that holds the client's port. */
+    static List<Action> selectZone(SwitchIntent intent, Field clientPort) {
         List<Integer> zones = intent.zones().table(intent.datapath());
         int bits = Integer.numberOfTrailingZeros(zones.size());
         Action first = selectZone(zones.getFirst());
         // Bit 0 is left out because Linux clients use only even ports.
         return bits == 0
                 ? List.of(first)
-                : List.of(
-                        first,
-                        new Action.Move(Headers.sourcePort(protocol), 1, Action.Conntrack.ZONE_REGISTER, 0, bits));
+                : List.of(first, new Action.Move(clientPort, 1, Action.Conntrack.ZONE_REGISTER, 0, bits));
     }
 
     /** Returns the action that looks the packet up in the selected zone and continues in a table. */

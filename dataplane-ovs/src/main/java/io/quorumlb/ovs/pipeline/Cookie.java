@@ -96,10 +96,12 @@ public final class Cookie {
         NO_CONNECTION(0x2b),
         /** A packet of a connection whose member is down or deleted; the controller deletes its entries. */
         RELEASE(0x2c),
-        /** Passes a packet to the node that has its connection. */
+        /** Relays a reply to the node whose source address it is for. */
         PEER(0x2d),
         /** A translated ICMPv6 error, which the controller repairs. */
         ICMP_REPAIR(0x2e),
+        /** An ICMP error of a source NAT connection without NAT entries, which the controller translates. */
+        COPY_ERROR(0x2f),
         /** Routes a reply that a member of a direct pool sends from the VIP. */
         DIRECT_REPLY(0x30),
         /** Carries a probe of a VIP at a member's MAC address, or its reply. */

@@ -69,6 +69,7 @@ public enum DropCause {
                     RELEASE,
                     PEER,
                     ICMP_REPAIR,
+                    COPY_ERROR,
                     DIRECT_REPLY,
                     PROBE,
                     PROBE_ERROR,
@@ -106,7 +107,7 @@ public enum DropCause {
                     case CLAIM_SENDER, CLAIM_REVISION -> NOT_OURS;
                     case SLOT_FUNCTION -> NO_GENERATION;
                     case UN_DNAT, MEMBER_REPLY, CLIENT_REPLY -> NO_REPLY;
-                    case RETURNED, KNOWN_MEMBER -> NO_CONNECTION;
+                    case KNOWN_MEMBER -> NO_CONNECTION;
                     case EGRESS, CLIENT_HOP -> NO_SEGMENT;
                     case YIELD,
                             LISTENER,
@@ -126,7 +127,20 @@ public enum DropCause {
                             ECHO,
                             ADVERTISEMENT,
                             CONNECTION,
-                            FROM_PEER,
+                            STORED_CONNECTION,
+                            UPKEEP,
+                            NEW_LABEL,
+                            REPLY_UPKEEP,
+                            MEMBER_RESET,
+                            CLIENT_ERROR,
+                            NEW_ENTRY,
+                            STORED_SOURCE,
+                            STORED_MEMBER,
+                            COPY_DESTINATION,
+                            COPY_SOURCE,
+                            COPY_TRANSLATED,
+                            COPY_RESERVATION,
+                            COPY_REPLY,
                             UNKNOWN_CONNECTION,
                             NEW_CONNECTION,
                             DRAIN,

@@ -49,12 +49,12 @@ public enum PipelineTable {
     FINGERPRINT(40),
     /** Source NAT: separates known connections from unknown ones. */
     CONNECTION(50),
-    /** Source NAT: recognises packets that a peer has passed on. */
-    FROM_PEER(51),
-    /** Source NAT: passes a packet to the peers that may know its connection. */
+    /** Source NAT: chooses between the NAT entries and the entry in the connection table. */
+    STORED_CONNECTION(51),
+    /** Source NAT: handles a packet without a usable entry in the connection table. */
     UNKNOWN_CONNECTION(52),
-    /** Source NAT: restores a packet that no peer knows. */
-    RETURNED(53),
+    /** Source NAT: marks an entry as carried, or closes it. */
+    UPKEEP(53),
     /** Source NAT: sends a first packet on to the slot function. */
     NEW_CONNECTION(54),
     /** Source NAT: counts the connections of draining members. */
@@ -69,12 +69,20 @@ public enum PipelineTable {
     PORT_CHECK(59),
     /** Source NAT: passes only translated packets. */
     TRANSLATED(60),
+    /** Source NAT: puts a new translation into a label, and undoes it. */
+    NEW_LABEL(61),
     /** Source NAT: passes replies of known connections to the client side. */
     MEMBER_REPLY(62),
-    /** Source NAT: counts replies and finds the client. */
+    /** Source NAT: counts replies. */
     CLIENT_REPLY(63),
     /** Source NAT: sends a reply to the client or its router. */
     CLIENT_HOP(64),
+    /** Source NAT: finds a reply's client, and keeps the entry alive. */
+    REPLY_UPKEEP(65),
+    /** Source NAT: closes the entry of a connection that the member has reset. */
+    MEMBER_RESET(66),
+    /** Source NAT: reports the entry that an ICMP error from a client's side concerns. */
+    CLIENT_ERROR(67),
     /** Passes the replies to probes of a VIP to the host. */
     PROBE_REPLY(70),
     /** Decides whether a packet needs the connection table. */
@@ -103,6 +111,22 @@ public enum PipelineTable {
     RECEIVE_COPY(90),
     /** Applies a copy to the connection table. */
     APPLY_COPY(91),
+    /** Source NAT: writes the entry of a new translation. */
+    NEW_ENTRY(92),
+    /** Source NAT: accepts an entry whose source address exists. */
+    STORED_SOURCE(93),
+    /** Source NAT: accepts an entry whose member keeps its connections. */
+    STORED_MEMBER(94),
+    /** Source NAT: writes an entry's member and ports into the packet. */
+    COPY_DESTINATION(95),
+    /** Source NAT: writes an entry's source address into the packet. */
+    COPY_SOURCE(96),
+    /** Source NAT: forwards a rewritten request, or turns it into the key of its reply entry. */
+    COPY_TRANSLATED(97),
+    /** Source NAT: stores a reply entry, which also reserves its source port. */
+    COPY_RESERVATION(98),
+    /** Source NAT: finds the port towards the client of a rewritten reply. */
+    COPY_REPLY(99),
     /** Reports the member of an ICMP error's connection to the controller. */
     ERROR_MEMBER(100),
     /** Subroutine: writes the reply entry of a connection to a shared member port. */

@@ -2,6 +2,7 @@ package io.quorumlb.ovs.pipeline;
 
 import static io.quorumlb.ovs.pipeline.Pipeline.goTo;
 
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
@@ -16,6 +17,7 @@ import io.quorumlb.ovs.pipeline.SourceNatState.Stage;
 import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -23,21 +25,16 @@ import java.util.stream.Stream;
 /**
  * The flows of {@code source_nat} pools. Each connection has two conntrack entries: the client-side one translates the
  * VIP to the member, and the member-side one translates the client to one of this node's source addresses. Only the
- * first packet uses the slot table.
+ * first packet uses the slot table. The connection table records the translation, so that any switch can continue it.
  *
  * <p>This class builds the request flows that all pools share.
  */
 public final class SourceNatFlows implements ForwardingFlows {
-    /** The register that, when {@link #FROM_PEER}, marks a packet-in as passed on by a peer. */
-    public static final Field STAGE = Stage.REGISTER;
+    /** The register for {@link #TRACED}. */
+    public static final Field STAGE = SourceNatState.PATH.register();
 
-    public static final int FROM_PEER = Stage.FROM_PEER.value;
-
-    /** The value of {@link #STAGE} that keeps a traced packet from being passed to a peer. */
-    public static final int TRACED = Stage.LOCAL.value;
-
-    /** The TTL with which a peer's packet is returned to it unless it belongs to a connection. */
-    public static final int PEER_TTL = SourceNatPeerFlows.DIRECT_TTL;
+    /** The value of {@link #STAGE} that keeps a traced packet from being copied to the peers. */
+    public static final long TRACED = SourceNatState.TRACED;
 
     /** The registers that a repaired ICMPv6 error needs to continue. */
     public static final List<Field> EGRESS_REGISTERS = List.of(Field.REG2, SourceNatState.OUT_PORT);
@@ -66,7 +63,8 @@ public final class SourceNatFlows implements ForwardingFlows {
         memberSide = intent.zones().memberSide();
         severalSources = intent.segments().values().stream()
                 .anyMatch(segment -> Stream.of(IpFamily.values())
-                        .anyMatch(family -> sources(segment, family).size() > 1));
+                        .anyMatch(family ->
+                                SourceNatState.sources(segment, family).size() > 1));
     }
 
     /**
@@ -92,21 +90,9 @@ public final class SourceNatFlows implements ForwardingFlows {
 
     @Override
     public void addShared() {
-        Stream.of(PipelineTable.values())
-                .filter(table ->
-                        table.id() >= PipelineTable.CONNECTION.id() && table.id() <= PipelineTable.CLIENT_HOP.id())
-                .forEach(flows::addMiss);
-        flows.add(
-                PipelineTable.CONNECTION,
-                200,
-                SourceNatState.known(Match.of()),
-                COOKIE,
-                new Instruction.ApplyActions(SourceNatState.loadMember(severalSources)),
-                goTo(PipelineTable.DRAIN));
-        flows.add(PipelineTable.CONNECTION, 10, Match.of(), COOKIE, goTo(PipelineTable.UNKNOWN_CONNECTION));
-        flows.add(PipelineTable.UNKNOWN_CONNECTION, 50, SourceNatState.invalid(Match.of()), NO_CONNECTION);
-        flows.add(PipelineTable.UNKNOWN_CONNECTION, 10, Match.of(), COOKIE, goTo(PipelineTable.NEW_CONNECTION));
-        flows.add(PipelineTable.DRAIN, 10, Match.of(), COOKIE, goTo(PipelineTable.KNOWN_MEMBER));
+        EnumSet.range(PipelineTable.CONNECTION, PipelineTable.CLIENT_ERROR).forEach(flows::addMiss);
+        EnumSet.range(PipelineTable.NEW_ENTRY, PipelineTable.COPY_REPLY).forEach(flows::addMiss);
+        new SourceNatLookupFlows(intent, severalSources, flows).add();
         addNewConnections();
         addTranslationChecks();
         for (IpFamily family : IpFamily.values()) {
@@ -115,10 +101,24 @@ public final class SourceNatFlows implements ForwardingFlows {
             if (intent.datapath() == DatapathType.SYSTEM) {
                 addRetryCheck(family);
                 addFirstDatagramCheck(family);
+            } else {
+                flows.add(
+                        PipelineTable.MEMBER,
+                        200,
+                        Stage.FIRST.of(Headers.transport(family, Protocol.UDP)),
+                        COOKIE,
+                        new ActionList(SourceNatRecordFlows.begin(family, Protocol.UDP))
+                                .then(Stage.NONE.set(), new Action.Resubmit(PipelineTable.MEMBER.id()))
+                                .apply());
             }
         }
-        new SourceNatPeerFlows(intent, severalSources, flows).add();
-        SourceNatReplyFlows.addShared(intent, flows);
+        List<ServedListener> listeners = intent.listeners().stream()
+                .filter(listener -> intent.forwardingOf(listener) == Forwarding.SOURCE_NAT)
+                .toList();
+        SourceNatRecordFlows.add(intent, flows);
+        new SourceNatCopyFlows(intent, flows).add(listeners);
+        SourceNatErrorFlows.add(intent, listeners, flows);
+        SourceNatReplyFlows.addShared(intent, listeners, flows);
     }
 
     @Override
@@ -128,14 +128,13 @@ public final class SourceNatFlows implements ForwardingFlows {
 
     /** Sends a connection's first packet on to the listener's rate limit, slot function or reject flow. */
     private void addNewConnections() {
-        Stage stage = intent.datapath() == DatapathType.SYSTEM ? Stage.FORK : Stage.NONE;
         for (PipelineTable next : PipelineTable.values()) {
             if (next.id() > PipelineTable.LISTENER.id() && next.id() <= PipelineTable.SLOTS.id()) {
                 add(
                         PipelineTable.NEW_CONNECTION,
                         100,
                         Match.of().with(SourceNatState.NEXT_TABLE, next.id()),
-                        stage.set(),
+                        Stage.FIRST.set(),
                         new Action.ConntrackClear(),
                         new Action.Resubmit(next.id()));
             }
@@ -203,7 +202,7 @@ public final class SourceNatFlows implements ForwardingFlows {
      * selects the address, because a separate hash would cost an upcall per connection.
      */
     private void addSources(SegmentPort segment, IpFamily family) {
-        List<IpAddress> sources = sources(segment, family);
+        List<IpAddress> sources = SourceNatState.sources(segment, family);
         Match toSegment =
                 Headers.ip(family).with(SourceNatState.OUT_PORT, segment.port().number());
         int buckets = sources.size() > 1 ? 1 << SourceNatState.BUCKET_BITS : sources.size();
@@ -213,19 +212,25 @@ public final class SourceNatFlows implements ForwardingFlows {
                     100,
                     buckets == 1 ? toSegment : toSegment.with(Field.REG1, bucket),
                     new Action.SetField(Field.REG1, 0),
-                    new Action.Conntrack(
-                                    memberSide,
-                                    PipelineTable.TRANSLATED.id(),
-                                    true,
-                                    List.of(ConntrackFlows.mark(SourceNatState.KNOWN)))
-                            .with(Nat.source(sources.get(bucket % sources.size()), FIRST_PORT, LAST_PORT)));
+                    translateSource(sources.get(bucket % sources.size()), PipelineTable.TRANSLATED.id()));
+        }
+        // A recorded connection has its port, which saves the recirculation for the check.
+        for (Match packets : sources.isEmpty() ? List.<Match>of() : SourceNatState.midstream(family)) {
+            add(
+                    PipelineTable.SOURCE,
+                    140,
+                    SourceNatState.PATH
+                            .on(SourceNatState.NATIVE)
+                            .in(packets)
+                            .with(SourceNatState.OUT_PORT, segment.port().number()),
+                    translateSource(sources.getFirst(), Action.Conntrack.NO_RECIRCULATION),
+                    new Action.Resubmit(PipelineTable.TTL.id()));
         }
     }
 
-    private static List<IpAddress> sources(SegmentPort segment, IpFamily family) {
-        return segment.sources().stream()
-                .filter(source -> source.family() == family)
-                .toList();
+    private Action translateSource(IpAddress source, int next) {
+        return new Action.Conntrack(memberSide, next, true, List.of(ConntrackFlows.mark(SourceNatState.KNOWN)))
+                .with(Nat.source(source, FIRST_PORT, LAST_PORT));
     }
 
     /**
@@ -255,21 +260,37 @@ public final class SourceNatFlows implements ForwardingFlows {
 
     /**
      * UDP has no retransmission, so a copy of the first datagram follows the original. The original commits both sides
-     * in one action list; a client-side entry without a member-side one therefore proves the drop. If the original
-     * waits in an upcall, the copy finds neither.
+     * in one action list; a client-side entry without a member-side one therefore proves the drop. The original waits in an
+     * upcall, so the copy reads its headers and thereby queues behind it.
      */
     private void addFirstDatagramCheck(IpFamily family) {
         Match udp = Headers.transport(family, Protocol.UDP);
-        add(
+        List<Action> pop = SourceNatState.popHeaders(family, Protocol.UDP);
+        flows.add(
                 PipelineTable.MEMBER,
                 200,
-                Stage.FORK.of(udp),
-                Stage.FORKED.set(),
-                SourceNatState.slotToBucket(severalSources),
-                new Action.Conntrack(clientSide, PipelineTable.MEMBER.id()),
-                // Linux repeats the previous result unless a lookup in another zone comes between.
-                new Action.Conntrack(memberSide, Action.Conntrack.NO_RECIRCULATION),
-                new Action.Conntrack(clientSide, PipelineTable.PORT_CHECK.id()));
+                Stage.FIRST.of(udp),
+                COOKIE,
+                new ActionList(Stage.FORKED.set(), SourceNatState.slotToBucket(severalSources))
+                        .then(SourceNatRecordFlows.begin(family, Protocol.UDP))
+                        .then(new Action.Conntrack(clientSide, PipelineTable.MEMBER.id()))
+                        .then(pop)
+                        .then(Stage.COPY_QUEUED
+                                .flags()
+                                .off(SourceNatState.RECORD)
+                                .set())
+                        // Linux repeats the previous result unless a lookup in another zone comes between.
+                        .then(checkMemberSide())
+                        .apply());
+        flows.add(
+                PipelineTable.PORT_CHECK,
+                120,
+                Stage.COPY_QUEUED.of(udp),
+                COOKIE,
+                new ActionList(SourceNatState.pushHeaders(family, Protocol.UDP))
+                        .then(pop)
+                        .then(Stage.FORKED.set(), new Action.Conntrack(clientSide, PipelineTable.PORT_CHECK.id()))
+                        .apply());
         add(
                 PipelineTable.PORT_CHECK,
                 110,

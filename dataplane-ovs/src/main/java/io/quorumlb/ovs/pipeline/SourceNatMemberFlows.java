@@ -4,9 +4,8 @@ import static io.quorumlb.ovs.pipeline.Pipeline.goTo;
 
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.IpFamily;
-import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
-import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
@@ -25,18 +24,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /** The flows that a {@code source_nat} pool needs for each member: to open, keep and count its connections. */
 final class SourceNatMemberFlows {
     private static final int MEMBER = 100;
-    private static final long DRAIN_FLAGS = DrainCounterFlows.COUNTED | DrainCounterFlows.OVER;
 
     private final SwitchIntent intent;
     private final ServedPool pool;
     private final boolean severalSources;
     private final FlowList flows;
     private final int zone;
-    private final SortedSet<Integer> lost;
 
     /** The members that keep their connections and get no new ones. */
     private final SortedSet<Integer> leaving = new TreeSet<>();
@@ -47,12 +45,19 @@ final class SourceNatMemberFlows {
         this.severalSources = severalSources;
         this.flows = flows;
         zone = intent.zones().clientSide();
-        lost = pool.handover().map(Handover::lost).orElseGet(TreeSet::new);
         pool.members().forEach(member -> leaving.add(member.id()));
         for (int slot = 0; slot < pool.table().slots(); slot++) {
             leaving.remove(pool.table().owner(slot));
         }
-        leaving.removeAll(lost);
+        leaving.removeAll(lost(Protocol.TCP));
+    }
+
+    /** A pool keeps the released handover state until the cluster has its connection table. */
+    private SortedSet<Integer> lost(Protocol transport) {
+        return pool.tracking()
+                .map(tracking -> transport == Protocol.TCP ? tracking.lostTcp() : tracking.lostUdp())
+                .or(() -> pool.handover().map(Handover::lost))
+                .orElseGet(TreeSet::new);
     }
 
     /**
@@ -85,26 +90,80 @@ final class SourceNatMemberFlows {
         Match requests = Headers.transport(family, transport)
                 .with(Field.REG2, member.id())
                 .with(Field.REG3, listener.id());
-        Nat toMember = Nat.destination(member.address(), memberPort(listener, member));
-        addFirstPacket(requests, member, toSegment, toMember);
+        int port = listener.memberPort(member);
+        Nat toMember = Nat.destination(member.address(), port);
+        var prepare = new ActionList(toSegment, SourceNatRecordFlows.label(pool.id(), listener.id()));
+        addFirstPacket(requests, member, prepare, toMember);
+        addRewrite(requests, transport, member, port);
         // A listener that fails open sends new connections to members that are down, and must keep them.
-        if (!lost.contains(member.id()) || failsOpen(listener)) {
-            // Linux translates an unanswered connection only if the action names the side. A member that is no longer
-            // leaving clears the drain flags.
-            Action mark = new Action.SetField(
-                    Field.CT_MARK,
-                    SourceNatState.KNOWN | member.id(),
-                    SourceNatState.KNOWN_MEMBER | (leaving.contains(member.id()) ? 0 : DRAIN_FLAGS));
+        if (!lost(transport).contains(member.id()) || failsOpen(listener)) {
+            // Linux translates an unanswered connection only if the action names the side.
+            Action mark =
+                    new Action.SetField(Field.CT_MARK, SourceNatState.KNOWN | member.id(), SourceNatState.KNOWN_MEMBER);
             flows.add(
                     PipelineTable.KNOWN_MEMBER,
                     MEMBER,
                     requests,
                     cookie(Cookie.Kind.MEMBER, member),
-                    Instruction.ApplyActions.of(
-                            toSegment, SourceNatState.commit(zone, mark).with(toMember)),
+                    prepare.then(SourceNatState.commit(zone, mark).with(toMember))
+                            .apply(),
                     goTo(PipelineTable.SOURCE));
+            addCopies(listener, member);
+            if (listener.handover().isPresent() && !leaving.contains(member.id())) {
+                addFormerPoolCounter(listener, member);
+            }
         }
         SourceNatReplyFlows.add(listener, transport, pool.id(), member, flows);
+    }
+
+    /** Accepts the member's entries in the connection table. */
+    private void addCopies(ServedListener listener, ServedMember member) {
+        flows.add(
+                PipelineTable.STORED_MEMBER,
+                MEMBER,
+                Match.of()
+                        .with(Field.REG3, listener.id())
+                        .with(Field.CT_MARK, member.id(), ConntrackFlows.MEMBER)
+                        .with(Field.CT_LABEL, listener.id(), (1L << ConnectionEntry.POOL_OFFSET) - 1),
+                cookie(Cookie.Kind.MEMBER, member),
+                new ActionList(ConnectionState.loadEntry())
+                        .then(
+                                SourceNatState.PATH.on(SourceNatState.COPIED).set(),
+                                ConnectionState.call(PipelineTable.UPKEEP))
+                        .apply());
+    }
+
+    private void addRewrite(Match requests, Protocol transport, ServedMember member, int port) {
+        flows.add(
+                PipelineTable.COPY_DESTINATION,
+                MEMBER,
+                requests,
+                cookie(Cookie.Kind.SOURCE_NAT, member),
+                new ActionList(Headers.setDestination(member.address()))
+                        .then(
+                                port == 0
+                                        ? List.of()
+                                        : List.of(new Action.SetField(Headers.destinationPort(transport), port)))
+                        .then(
+                                new Action.Move(
+                                        ConnectionState.LABEL,
+                                        ConnectionEntry.SOURCE_PORT_OFFSET,
+                                        Headers.sourcePort(transport),
+                                        0,
+                                        Short.SIZE),
+                                SourceNatCopyFlows.loadSource())
+                        .apply(),
+                goTo(PipelineTable.COPY_SOURCE));
+    }
+
+    /** Packets for a pool that no longer serves the listener keep the listener's handover open. */
+    private void addFormerPoolCounter(ServedListener listener, ServedMember member) {
+        long cookie = Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0);
+        Instruction next = goTo(PipelineTable.KNOWN_MEMBER);
+        UnaryOperator<Match> ofMember =
+                packets -> packets.with(Field.REG2, member.id()).with(Field.REG3, listener.id());
+        flows.add(PipelineTable.DRAIN, MEMBER, ofMember.apply(SlotSets.ofPool(pool.id())), cookie, next);
+        flows.add(PipelineTable.DRAIN, ConntrackFlows.OLDER, ofMember.apply(Match.of()), cookie, next);
     }
 
     private boolean failsOpen(ServedListener listener) {
@@ -113,25 +172,17 @@ final class SourceNatMemberFlows {
                 && listener.whenEmpty() instanceof EmptyPolicy.FailOpen;
     }
 
-    /** Returns the member's port, or 0 if the listener keeps the client's destination port. */
-    private static int memberPort(ServedListener listener, ServedMember member) {
-        return listener.traffic() instanceof Traffic.Ports(var _, PortRange(int first, int last), var memberPort)
-                        && first == last
-                ? memberPort.orElse(member.port())
-                : 0;
-    }
-
     /** Linux drops a packet that it cannot commit. The userspace datapath does not, so it recirculates for a check. */
-    private void addFirstPacket(Match requests, ServedMember member, Action toSegment, Nat toMember) {
+    private void addFirstPacket(Match requests, ServedMember member, ActionList prepare, Nat toMember) {
         List<Action> record = new ArrayList<>();
         record.add(new Action.SetField(Field.CT_MARK, SourceNatState.KNOWN | member.id()));
         record.addAll(SourceNatState.saveClient());
         boolean checked = intent.datapath() == DatapathType.NETDEV;
         int next = checked ? PipelineTable.SOURCE.id() : Action.Conntrack.NO_RECIRCULATION;
-        Instruction commit = Instruction.ApplyActions.of(
-                toSegment,
-                SourceNatState.slotToBucket(severalSources),
-                new Action.Conntrack(zone, next, true, record).with(toMember));
+        Instruction commit = prepare.then(
+                        SourceNatState.slotToBucket(severalSources),
+                        new Action.Conntrack(zone, next, true, record).with(toMember))
+                .apply();
         flows.add(new Flow(
                 new FlowKey(PipelineTable.MEMBER.id(), MEMBER, requests),
                 cookie(Cookie.Kind.MEMBER, member),
@@ -162,24 +213,37 @@ final class SourceNatMemberFlows {
 
     /**
      * Counts a leaving member's TCP connections once when they are active, and once when the client ends them. The
-     * counting flows follow a recirculation: the switch credits a datapath flow's last packets to the flows that would
+     * first count follows a recirculation: the switch credits a datapath flow's last packets to the flows that would
      * match them now, which would turn the packets just before the drain into connections.
      */
     private void addDrainCounters(ServedMember member) {
         Match ofMember = Match.of().with(Field.REG2, member.id());
         Instruction next = goTo(PipelineTable.KNOWN_MEMBER);
         long counter = cookie(Cookie.Kind.HANDOVER, member);
-        flows.add(PipelineTable.DRAIN, DrainCounterFlows.ENDED, Stage.ENDED.of(ofMember), counter, next);
-        flows.add(PipelineTable.DRAIN, DrainCounterFlows.HEARD, Stage.HEARD.of(ofMember), counter, next);
-        Match tcp = SourceNatState.valid(Headers.transport(member.address().family(), Protocol.TCP), 0)
-                .with(Field.REG2, member.id());
-        Match open = tcp.with(Field.TCP_FLAGS, 0, HandoverOfTcp.FIN | DrainCounterFlows.RST);
-        changeFlags(open, 0, DrainCounterFlows.COUNTED, Stage.HEARD);
-        for (int flag : new int[] {HandoverOfTcp.FIN, DrainCounterFlows.RST}) {
-            Match ending = tcp.with(Field.TCP_FLAGS, flag, flag);
-            changeFlags(ending, DrainCounterFlows.COUNTED, DrainCounterFlows.OVER, Stage.ENDED);
-            changeFlags(ending, 0, DrainCounterFlows.OVER, Stage.NONE);
+        IpFamily family = member.address().family();
+        for (Match ending : TcpFlags.finOrRst(family)) {
+            Match counted = SourceNatState.marked(ending, ConnectionState.COUNTED, ConnectionState.CLOSED);
+            flows.add(
+                    PipelineTable.DRAIN, DrainCounterFlows.ENDED, counted.with(Field.REG2, member.id()), counter, next);
         }
+        flows.add(PipelineTable.DRAIN, DrainCounterFlows.HEARD, Stage.HEARD.of(ofMember), counter, next);
+        flows.add(
+                PipelineTable.DRAIN,
+                ConntrackFlows.LEAVING,
+                SourceNatState.marked(
+                                TcpFlags.plainAck(family),
+                                ConnectionState.ESTABLISHED,
+                                ConnectionState.COUNTED | ConnectionState.CLOSED)
+                        .with(Field.REG2, member.id()),
+                Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0),
+                Instruction.ApplyActions.of(
+                        Stage.HEARD.set(),
+                        new Action.Conntrack(
+                                Action.Conntrack.ZONE_IN_REGISTER,
+                                PipelineTable.DRAIN.id(),
+                                true,
+                                List.of(new Action.SetField(
+                                        Field.CT_MARK, ConnectionState.COUNTED, ConnectionState.COUNTED)))));
         // This traffic keeps the handover open, and with it the flows of a deleted member.
         flows.add(
                 PipelineTable.DRAIN,
@@ -187,21 +251,6 @@ final class SourceNatMemberFlows {
                 ofMember,
                 Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0),
                 next);
-    }
-
-    private void changeFlags(Match packets, long from, long to, Stage stage) {
-        flows.add(
-                PipelineTable.DRAIN,
-                ConntrackFlows.LEAVING,
-                packets.with(Field.CT_MARK, from, DRAIN_FLAGS),
-                Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0),
-                Instruction.ApplyActions.of(
-                        stage.set(),
-                        new Action.Conntrack(
-                                zone,
-                                PipelineTable.DRAIN.id(),
-                                true,
-                                List.of(new Action.SetField(Field.CT_MARK, to, DRAIN_FLAGS)))));
     }
 
     private long cookie(Cookie.Kind kind, ServedMember member) {

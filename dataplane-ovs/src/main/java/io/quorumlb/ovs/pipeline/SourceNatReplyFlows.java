@@ -1,6 +1,8 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.ConnectionState.call;
 import static io.quorumlb.ovs.pipeline.Pipeline.goTo;
+import static io.quorumlb.ovs.pipeline.SourceNatState.PATH;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -14,6 +16,7 @@ import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Nat;
+import io.quorumlb.ovs.pipeline.SourceNatState.Stage;
 import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
 import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
@@ -22,7 +25,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reverses both translations of source NAT for packets to a source address, and sends them to the client. */
+/**
+ * Reverses both translations of source NAT for packets to a source address, and sends them to the client. A reply
+ * without NAT entries is rewritten from its {@linkplain SourceNatCopyFlows reply entry}.
+ */
 final class SourceNatReplyFlows {
     /** In table 0: below the responders and the fragment drop, above the drop of other traffic to a gateway address. */
     private static final int TO_SOURCE = 915;
@@ -32,10 +38,12 @@ final class SourceNatReplyFlows {
 
     private SourceNatReplyFlows() {}
 
-    static void addShared(SwitchIntent intent, FlowList flows) {
+    static void addShared(SwitchIntent intent, List<ServedListener> listeners, FlowList flows) {
         for (SegmentPort segment : intent.segments().values()) {
             segment.sources().forEach(source -> addSource(intent, segment.port(), source, flows));
+            segment.relayed().keySet().forEach(source -> addTakenOver(intent, segment.port(), source, flows));
         }
+        listeners.forEach(listener -> addCopies(intent, listener, flows));
         for (IpFamily family : IpFamily.values()) {
             flows.add(
                     PipelineTable.MEMBER_REPLY,
@@ -45,14 +53,17 @@ final class SourceNatReplyFlows {
                     SourceNatFlows.COOKIE,
                     untranslate(intent.zones().clientSide(), PipelineTable.CLIENT_REPLY));
             addErrors(intent, family, flows);
+            addUpkeep(intent, family, flows);
             EgressFlows.dropExpired(PipelineTable.CLIENT_HOP, family, flows);
             addClientHops(intent, family, flows);
         }
+        flows.add(PipelineTable.MEMBER_RESET, 10, Match.of(), SourceNatFlows.COOKIE);
+        add(PipelineTable.COPY_REPLY, 10, Match.of(), new ActionList(call(PipelineTable.CLIENT_REPLY)), flows);
     }
 
     /**
-     * Passes the packets for a source address that has failed over to its preferred owner, which has their connections
-     * if it is only in maintenance or has just returned.
+     * Passes the packets for a source address that has failed over to its preferred owner, unless the connection table
+     * has their connection. That node may still run and open connections.
      */
     static void addRelays(SwitchIntent intent, FlowList flows) {
         for (SegmentPort segment : intent.segments().values()) {
@@ -71,20 +82,120 @@ final class SourceNatReplyFlows {
     }
 
     private static void addSource(SwitchIntent intent, Port port, IpAddress source, FlowList flows) {
+        addLookUps(intent, port, source, TO_SOURCE, Headers.transport(source.family(), Protocol.TCP), flows);
+    }
+
+    /** A SYN-ACK belongs to no recorded connection, even if an earlier one from its source port still has an entry. */
+    private static void addTakenOver(SwitchIntent intent, Port port, IpAddress source, FlowList flows) {
+        addLookUps(intent, port, source, TO_SOURCE + 2, TcpFlags.withoutSyn(source.family()), flows);
+        add(
+                PipelineTable.MEMBER_REPLY,
+                50,
+                Headers.to(Headers.ip(source.family()), source),
+                new ActionList(Stage.LOOKED_UP.set(), call(PipelineTable.INGRESS)),
+                flows);
+    }
+
+    private static void addLookUps(
+            SwitchIntent intent, Port port, IpAddress source, int priority, Match tcp, FlowList flows) {
         List<Match> kinds = new ArrayList<>(ResponderFlows.errors(source.family()));
-        for (Protocol transport : Protocol.values()) {
-            kinds.add(Headers.transport(source.family(), transport));
-        }
+        kinds.addAll(List.of(tcp, Headers.transport(source.family(), Protocol.UDP)));
         for (Match kind : kinds) {
             flows.add(
                     PipelineTable.INGRESS,
-                    TO_SOURCE,
-                    Headers.to(kind, source)
+                    priority,
+                    Stage.NONE
+                            .of(Headers.to(kind, source))
                             .with(Field.IN_PORT, port.number())
                             .with(Field.ETH_DST, port.mac().value()),
                     SourceNatFlows.COOKIE,
                     untranslate(intent.zones().memberSide(), PipelineTable.MEMBER_REPLY));
         }
+    }
+
+    /** Rewrites a reply from its reply entry, and looks up the connection's entry for the client's MAC address. */
+    private static void addCopies(SwitchIntent intent, ServedListener listener, FlowList flows) {
+        IpFamily family = listener.vip().family();
+        listener.traffic().transport().ifPresent(transport -> {
+            Field client = Headers.destination(family);
+            Field clientPort = Headers.destinationPort(transport);
+            ActionList rewrite = new ActionList(
+                    new Action.Move(Field.CT_LABEL, 0, client, 0, client.bits()),
+                    new Action.Move(Field.CT_MARK, 0, clientPort, 0, Short.SIZE),
+                    Headers.setSource(listener.vip()));
+            if (listener.singlePort().isPresent()) {
+                rewrite = rewrite.then(new Action.SetField(
+                        Headers.sourcePort(transport), listener.singlePort().getAsInt()));
+            }
+            add(
+                    PipelineTable.MEMBER_REPLY,
+                    90,
+                    SourceNatState.valid(Headers.transport(family, transport), 0)
+                            .with(Field.CT_MARK, (long) listener.id() << Short.SIZE, 0xffffL << Short.SIZE),
+                    rewrite.then(copied(intent, listener.vip()))
+                            .then(ConnectionState.selectZone(intent, clientPort))
+                            .then(ConnectionState.lookUp(PipelineTable.COPY_REPLY)),
+                    flows);
+        });
+    }
+
+    /** Returns the actions that prepare a rewritten reply for {@link PipelineTable#COPY_REPLY}. */
+    static List<Action> copied(SwitchIntent intent, IpAddress vip) {
+        return List.of(
+                PATH.on(SourceNatState.COPIED).set(),
+                new Action.SetField(SourceNatState.OUT_PORT, intent.portOf(vip).number()));
+    }
+
+    /** A reply keeps the connection's entry alive, and a reset closes it. A TCP client's ACKs do the former anyway. */
+    private static void addUpkeep(SwitchIntent intent, IpFamily family, FlowList flows) {
+        PipelineTable table = PipelineTable.REPLY_UPKEEP;
+        Action send = call(PipelineTable.CLIENT_HOP);
+        Action sendFirst = new ActionList(send).cloned();
+        RegisterFlags copied = PATH.on(SourceNatState.COPIED);
+        ActionList copy = new ActionList(SourceNatState.toClientMac());
+        Match reset = TcpFlags.rst(family);
+        add(table, 220, copied.in(reset), copy.then(sendFirst, call(PipelineTable.MEMBER_RESET)), flows);
+        add(
+                table,
+                210,
+                SourceNatState.marked(
+                        copied.in(Headers.ip(family)), 0, ConnectionState.CARRIED | ConnectionState.CLOSED),
+                copy.then(sendFirst, SourceNatLookupFlows.markCarried()),
+                flows);
+        add(table, 200, copied.match(), copy.then(send), flows);
+
+        ActionList translated = new ActionList(SourceNatState.toClient());
+        add(
+                table,
+                110,
+                reset,
+                translated
+                        .then(sendFirst, PATH.on(SourceNatState.NATIVE).set())
+                        .then(ConnectionState.selectZone(intent, Field.TCP_DST))
+                        .then(ConnectionState.lookUp(PipelineTable.MEMBER_RESET)),
+                flows);
+        add(
+                table,
+                110,
+                Headers.transport(family, Protocol.UDP),
+                translated
+                        .then(ConnectionState.selectZone(intent, Field.UDP_DST))
+                        .then(
+                                new Action.Conntrack(
+                                        Action.Conntrack.ZONE_IN_REGISTER, Action.Conntrack.NO_RECIRCULATION),
+                                send),
+                flows);
+        add(table, 100, Match.of(), translated.then(send), flows);
+        add(
+                PipelineTable.MEMBER_RESET,
+                100,
+                SourceNatState.marked(reset, ConnectionState.ESTABLISHED, ConnectionState.CLOSED),
+                new ActionList(SourceNatState.reverse(family, Protocol.TCP)).then(SourceNatRecordFlows.close()),
+                flows);
+    }
+
+    private static void add(PipelineTable table, int priority, Match match, ActionList actions, FlowList flows) {
+        flows.add(table, priority, match, SourceNatFlows.COOKIE, actions.apply());
     }
 
     private static Instruction untranslate(int zone, PipelineTable next) {
@@ -96,11 +207,9 @@ final class SourceNatReplyFlows {
         Match replies = SourceNatState.valid(
                         Headers.from(Headers.transport(listener.vip().family(), transport), listener.vip()),
                         SourceNatState.REPLY)
-                .with(Field.CT_MARK, SourceNatState.KNOWN | member.id(), SourceNatState.KNOWN_MEMBER);
+                .with(Field.CT_MARK, member.id(), ConntrackFlows.MEMBER);
         long cookie = Cookie.of(Cookie.Kind.UN_DNAT, poolId, member.id());
-        Instruction[] toClient = {
-            new Instruction.ApplyActions(SourceNatState.toClient()), goTo(PipelineTable.CLIENT_HOP)
-        };
+        Instruction toClient = goTo(PipelineTable.REPLY_UPKEEP);
         if (listener.traffic() instanceof Traffic.Ports(var _, PortRange(int first, int last), var _)) {
             for (PortBlocks.Block block : PortBlocks.of(first, last)) {
                 flows.add(
@@ -116,8 +225,14 @@ final class SourceNatReplyFlows {
     }
 
     private static void addErrors(SwitchIntent intent, IpFamily family, FlowList flows) {
-        Match errors = SourceNatState.valid(Headers.icmp(family), SourceNatState.RELATED | SourceNatState.REPLY)
-                .with(Field.CT_MARK, SourceNatState.KNOWN, SourceNatState.KNOWN);
+        Match related = SourceNatState.valid(Headers.icmp(family), SourceNatState.RELATED | SourceNatState.REPLY);
+        flows.add(
+                PipelineTable.CLIENT_REPLY,
+                TrafficPriority.ERROR + 1,
+                PATH.on(SourceNatState.COPIED).in(related),
+                SourceNatFlows.COOKIE,
+                goTo(PipelineTable.REPLY_UPKEEP));
+        Match errors = related.with(Field.CT_MARK, SourceNatState.KNOWN, SourceNatState.KNOWN);
         List<Action> actions = new ArrayList<>(SourceNatState.toClient());
         if (family == IpFamily.IPV6 && intent.datapath() == DatapathType.NETDEV) {
             actions.addAll(ResponderFlows.errorToController());
@@ -147,9 +262,18 @@ final class SourceNatReplyFlows {
         Optional<MacAddress> uplinkRouter = intent.nextHop(family);
         for (SegmentPort segment : intent.segments().values()) {
             Port port = segment.port();
-            Optional.ofNullable(segment.prefixes().get(family))
-                    .ifPresent(prefix -> addHop(
-                            ON_LINK, Headers.toNetwork(Headers.ip(family), prefix), port, Optional.empty(), flows));
+            Optional.ofNullable(segment.prefixes().get(family)).ifPresent(prefix -> {
+                Match neighbours = Headers.toNetwork(Headers.ip(family), prefix);
+                addHop(ON_LINK, neighbours, port, Optional.empty(), flows);
+                add(
+                        PipelineTable.COPY_REPLY,
+                        100,
+                        neighbours.with(Field.CT_LABEL, SourceNatRecordFlows.ON_LINK, SourceNatRecordFlows.ON_LINK),
+                        new ActionList(
+                                new Action.SetField(SourceNatState.OUT_PORT, port.number()),
+                                call(PipelineTable.CLIENT_REPLY)),
+                        flows);
+            });
             Optional<MacAddress> router = Optional.ofNullable(segment.router().get(family));
             if (port.number() == uplink.number()) {
                 uplinkRouter = uplinkRouter.or(() -> router);

@@ -1,5 +1,9 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Match;
@@ -13,6 +17,36 @@ final class SourceNatState {
     /** The table at which a packet of a new connection continues. */
     static final Field NEXT_TABLE = Field.REG13;
 
+    /** The packet's way through the tables. The lowest byte holds its {@link Stage}. */
+    static final RegisterFlags PATH = RegisterFlags.of(Field.REG12);
+
+    /** In {@link #PATH}: this switch has a client-side entry for the packet. */
+    static final long HAS_CLIENT_SIDE = 1 << 8;
+
+    /** In {@link #PATH}: the connection table confirms this switch's NAT entries. */
+    static final long NATIVE = 1 << 9;
+
+    /** In {@link #PATH}: flows rewrite the packet from its entry in the connection table. */
+    static final long COPIED = 1 << 10;
+
+    /** In {@link #PATH}: a SYN that opens a connection. */
+    static final long OPENING = 1 << 11;
+
+    /** In {@link #PATH}: the untranslated headers are on the stack, and the translation goes into the table. */
+    static final long RECORD = 1 << 12;
+
+    /** In {@link #PATH}: the packet is a clone from which the reply entry is derived. */
+    static final long DERIVE = 1 << 13;
+
+    /** In {@link #PATH}: the reply entry is written only if it is missing. */
+    static final long REFRESH = 1 << 14;
+
+    /** In {@link #PATH}: the reply entry is written without a lookup, because no NAT entry can have its addresses. */
+    static final long FOREIGN_SOURCE = 1 << 15;
+
+    /** In {@link #PATH}: a traced packet, whose output must not be confused with its copies. */
+    static final long TRACED = 1 << 16;
+
     static final int NEW = 0x01;
     static final int RELATED = 0x04;
     static final int REPLY = 0x08;
@@ -21,33 +55,34 @@ final class SourceNatState {
     static final int SOURCE_TRANSLATED = 0x40;
     static final int DESTINATION_TRANSLATED = 0x80;
 
-    /** Mark bit: the entry translates a connection. On the client side the low 24 bits hold the member ID. */
+    /** In the mark of a NAT entry: it translates a connection. On the client side the low 24 bits hold the member ID. */
     static final long KNOWN = 1L << 27;
 
-    /** Mark bit: the entry records a packet that this node has passed to a peer. */
-    static final long PASSED_ON = 1L << 26;
+    /** In the client side's mark: the connection table has no entry for the latest SYN yet. */
+    static final long UNRECORDED = 1L << 26;
 
     static final long KNOWN_MEMBER = KNOWN | ConntrackFlows.MEMBER;
 
     /** The number of low slot bits that select a source address. */
     static final int BUCKET_BITS = 6;
 
-    private static final int LABEL_MAC = 0;
-    private static final int LABEL_TTL = 48;
-    private static final int LABEL_PORT = 64;
-    private static final int LABEL_BUCKET = 96;
+    /** The client side's label has the client's MAC address where an entry of the connection table has it. */
+    private static final int LABEL_MAC = ConnectionEntry.CLIENT_MAC_OFFSET;
+
+    private static final int LABEL_PORT = 0;
+    private static final int LABEL_BUCKET = 32;
 
     /** Tells the flows of a table that a packet passes twice which pass it is. */
     enum Stage {
-        /** A packet from a client. */
+        /** The first pass. */
         NONE(0),
-        /** A packet that a peer has passed on. */
-        FROM_PEER(1),
-        /** A packet that must not enter conntrack again or go to a peer: an unrelated ICMP error, or a trace. */
-        LOCAL(2),
-        /** Kernel datapath: a new UDP flow, before a copy of the packet is made to check the port allocation. */
-        FORK(3),
-        /** Kernel datapath: the packet and its copy. */
+        /** An ICMP error or a reply for another node's address, after its lookup. */
+        LOOKED_UP(1),
+        /** The first packet of a connection, before its member's flow. */
+        FIRST(2),
+        /** Kernel datapath: the copy of a first datagram, while it waits behind the original. */
+        COPY_QUEUED(3),
+        /** Kernel datapath: a first datagram, and its copy after the client-side lookup. */
         FORKED(4),
         /** Kernel datapath: the copy, after the member-side lookup. */
         COPY_CHECKED(5),
@@ -56,24 +91,26 @@ final class SourceNatState {
         /** Kernel datapath: a retransmitted SYN, after the member-side lookup. */
         RETRY_CHECKED(7),
         /** The first packet of a connection since its member began to drain. */
-        HEARD(8),
-        /** The packet that ends such a connection. */
-        ENDED(9);
+        HEARD(8);
 
-        static final Field REGISTER = Field.REG12;
+        private static final long BITS = 0xff;
 
-        final int value;
+        private final int value;
 
         Stage(int value) {
             this.value = value;
         }
 
+        RegisterFlags flags() {
+            return PATH.off(BITS).on(value);
+        }
+
         Match of(Match packets) {
-            return packets.with(REGISTER, value);
+            return flags().in(packets);
         }
 
         Action set() {
-            return new Action.SetField(REGISTER, value);
+            return flags().set();
         }
     }
 
@@ -88,9 +125,19 @@ final class SourceNatState {
         return packets.with(Field.CT_STATE, TRACKED | INVALID, TRACKED | INVALID);
     }
 
+    /** Restricts a match to valid packets whose entry has some mark bits set and others clear. */
+    static Match marked(Match packets, long set, long clear) {
+        return valid(packets, 0).with(Field.CT_MARK, set, set | clear);
+    }
+
     /** Restricts a match to valid packets of a translated connection. */
     static Match known(Match packets) {
-        return valid(packets, 0).with(Field.CT_MARK, KNOWN, KNOWN);
+        return marked(packets, KNOWN, 0);
+    }
+
+    /** Returns the matches for the packets that neither open nor close a connection. */
+    static List<Match> midstream(IpFamily family) {
+        return List.of(TcpFlags.plainAck(family), Headers.transport(family, Protocol.UDP));
     }
 
     /** Returns a {@code ct} action that commits and continues with the next action. */
@@ -98,29 +145,33 @@ final class SourceNatState {
         return new Action.Conntrack(zone, Action.Conntrack.NO_RECIRCULATION, true, List.of(onCommit));
     }
 
+    /** Returns the action that changes mark bits of an existing entry. The following flows still see the old mark. */
+    static Action changeMark(int zone, long value, long mask) {
+        return new Action.Clone(List.of(commit(zone, new Action.SetField(Field.CT_MARK, value, mask))));
+    }
+
     /** Returns the actions that store the sender's MAC address, the ingress port and the slot's bucket. */
     static List<Action> saveClient() {
         return List.of(
                 save(Field.ETH_SRC, LABEL_MAC),
                 save(Field.IN_PORT, LABEL_PORT),
-                new Action.Move(Field.REG1, 0, Field.CT_LABEL, LABEL_BUCKET, BUCKET_BITS));
+                new Action.Move(Field.REG1, 0, Field.CT_LABEL, LABEL_BUCKET, BUCKET_BITS),
+                new Action.Move(
+                        PATH.register(),
+                        Long.numberOfTrailingZeros(OPENING),
+                        Field.CT_MARK,
+                        Long.numberOfTrailingZeros(UNRECORDED),
+                        1));
     }
 
     /** Returns the actions that address a reply to the sender of the connection's first packet. */
     static List<Action> toClient() {
-        return List.of(load(LABEL_MAC, Field.ETH_DST), load(LABEL_PORT, OUT_PORT));
+        return List.of(toClientMac(), load(LABEL_PORT, OUT_PORT));
     }
 
-    /** Returns the actions that store the fields which change when a packet goes to a peer. */
-    static Action[] saveSender() {
-        return new Action[] {
-            ConntrackFlows.mark(PASSED_ON), save(Field.ETH_SRC, LABEL_MAC), save(Field.IP_TTL, LABEL_TTL)
-        };
-    }
-
-    /** Undoes the changes to a packet that a peer has returned. */
-    static List<Action> restoreSender() {
-        return List.of(load(LABEL_MAC, Field.ETH_SRC), load(LABEL_TTL, Field.IP_TTL));
+    /** Returns the action that loads the Ethernet destination from a client-side entry or one of the table. */
+    static Action toClientMac() {
+        return load(LABEL_MAC, Field.ETH_DST);
     }
 
     /** Returns the actions that load a known connection's member and bucket into {@code reg2} and {@code reg1}. */
@@ -135,6 +186,42 @@ final class SourceNatState {
     /** Reduces the slot in {@code reg1} to its bucket, so that the datapath needs no further flow per slot. */
     static Action slotToBucket(boolean severalSources) {
         return new Action.SetField(Field.REG1, 0, Field.REG1.fullMask() & (-1L << (severalSources ? BUCKET_BITS : 0)));
+    }
+
+    /** Returns the actions that save the addresses and ports. The stack outlives a recirculation. */
+    static List<Action> pushHeaders(IpFamily family, Protocol transport) {
+        return headers(family, transport).stream().<Action>map(Action.Push::new).toList();
+    }
+
+    /** Undoes {@link #pushHeaders} and every translation since. */
+    static List<Action> popHeaders(IpFamily family, Protocol transport) {
+        return headers(family, transport).reversed().stream()
+                .<Action>map(Action.Pop::new)
+                .toList();
+    }
+
+    /** Returns the actions that exchange the source and the destination. */
+    static List<Action> reverse(IpFamily family, Protocol transport) {
+        return new ActionList()
+                .then(pushHeaders(family, transport))
+                .then(new Action.Pop(Headers.sourcePort(transport)), new Action.Pop(Headers.destinationPort(transport)))
+                .then(new Action.Pop(Headers.source(family)), new Action.Pop(Headers.destination(family)))
+                .actions();
+    }
+
+    private static List<Field> headers(IpFamily family, Protocol transport) {
+        return List.of(
+                Headers.source(family),
+                Headers.destination(family),
+                Headers.sourcePort(transport),
+                Headers.destinationPort(transport));
+    }
+
+    /** Returns a segment's own source addresses of one family. */
+    static List<IpAddress> sources(SwitchIntent.SegmentPort segment, IpFamily family) {
+        return segment.sources().stream()
+                .filter(source -> source.family() == family)
+                .toList();
     }
 
     private static Action save(Field field, int offset) {

@@ -10,6 +10,7 @@ import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.connection.ClientAffinity;
@@ -252,6 +253,7 @@ public record SwitchIntent(
      * @param port the switch's attachment to the segment
      * @param gateways the gateway and source addresses that this node currently responds for, of both families
      * @param sources this node's own gateway and source addresses, even while another node responds for them
+     * @param peerSources those of the other nodes
      * @param relayed the other nodes' addresses among the gateways, each with the MAC address of its preferred owner
      * @param vips all owned VIPs of the segment, whichever node owns them
      * @param yielded the VIPs of this node for which the switch has received a peer's claim with a higher revision
@@ -264,6 +266,7 @@ public record SwitchIntent(
             Port port,
             SortedSet<IpAddress> gateways,
             SortedSet<IpAddress> sources,
+            SortedSet<IpAddress> peerSources,
             SortedMap<IpAddress, MacAddress> relayed,
             SortedMap<IpAddress, SegmentVip> vips,
             SortedSet<IpAddress> yielded,
@@ -273,6 +276,7 @@ public record SwitchIntent(
         public SegmentPort {
             gateways = Collections.unmodifiableSortedSet(new TreeSet<>(gateways));
             sources = Collections.unmodifiableSortedSet(new TreeSet<>(sources));
+            peerSources = Collections.unmodifiableSortedSet(new TreeSet<>(peerSources));
             relayed = Collections.unmodifiableSortedMap(new TreeMap<>(relayed));
             vips = Collections.unmodifiableSortedMap(new TreeMap<>(vips));
             yielded = Collections.unmodifiableSortedSet(new TreeSet<>(yielded));
@@ -286,6 +290,7 @@ public record SwitchIntent(
             this(
                     port,
                     gateways,
+                    new TreeSet<>(),
                     new TreeSet<>(),
                     new TreeMap<>(),
                     new TreeMap<>(),
@@ -310,35 +315,42 @@ public record SwitchIntent(
         }
 
         public SegmentPort withGateways(SortedSet<IpAddress> other) {
-            return new SegmentPort(port, other, sources, relayed, vips, yielded, peers, router, prefixes);
+            return new SegmentPort(port, other, sources, peerSources, relayed, vips, yielded, peers, router, prefixes);
         }
 
         public SegmentPort withSources(SortedSet<IpAddress> other) {
-            return new SegmentPort(port, gateways, other, relayed, vips, yielded, peers, router, prefixes);
+            return new SegmentPort(port, gateways, other, peerSources, relayed, vips, yielded, peers, router, prefixes);
+        }
+
+        public SegmentPort withPeerSources(SortedSet<IpAddress> other) {
+            return new SegmentPort(port, gateways, sources, other, relayed, vips, yielded, peers, router, prefixes);
         }
 
         public SegmentPort withRelayed(SortedMap<IpAddress, MacAddress> other) {
-            return new SegmentPort(port, gateways, sources, other, vips, yielded, peers, router, prefixes);
+            return new SegmentPort(port, gateways, sources, peerSources, other, vips, yielded, peers, router, prefixes);
         }
 
         public SegmentPort withVips(SortedMap<IpAddress, SegmentVip> other) {
-            return new SegmentPort(port, gateways, sources, relayed, other, yielded, peers, router, prefixes);
+            return new SegmentPort(
+                    port, gateways, sources, peerSources, relayed, other, yielded, peers, router, prefixes);
         }
 
         public SegmentPort withYielded(SortedSet<IpAddress> other) {
-            return new SegmentPort(port, gateways, sources, relayed, vips, other, peers, router, prefixes);
+            return new SegmentPort(port, gateways, sources, peerSources, relayed, vips, other, peers, router, prefixes);
         }
 
         public SegmentPort withPeers(SortedSet<MacAddress> other) {
-            return new SegmentPort(port, gateways, sources, relayed, vips, yielded, other, router, prefixes);
+            return new SegmentPort(
+                    port, gateways, sources, peerSources, relayed, vips, yielded, other, router, prefixes);
         }
 
         public SegmentPort withRouter(SortedMap<IpFamily, MacAddress> other) {
-            return new SegmentPort(port, gateways, sources, relayed, vips, yielded, peers, other, prefixes);
+            return new SegmentPort(
+                    port, gateways, sources, peerSources, relayed, vips, yielded, peers, other, prefixes);
         }
 
         public SegmentPort withPrefixes(SortedMap<IpFamily, InterfacePrefix> other) {
-            return new SegmentPort(port, gateways, sources, relayed, vips, yielded, peers, router, other);
+            return new SegmentPort(port, gateways, sources, peerSources, relayed, vips, yielded, peers, router, other);
         }
     }
 
@@ -348,11 +360,8 @@ public record SwitchIntent(
      *
      * @param owner whether this node is the owner and the VIP is active
      * @param revision the ownership revision, below 2^32; 0 while the VIP has no owner
-     * @param ownerMac the owner's MAC address, if it is committed
-     * @param previousMac the previous owner's MAC address after a planned move
      */
-    public record SegmentVip(
-            boolean owner, long revision, Optional<MacAddress> ownerMac, Optional<MacAddress> previousMac) {}
+    public record SegmentVip(boolean owner, long revision) {}
 
     /**
      * A listener.
@@ -421,6 +430,20 @@ public record SwitchIntent(
                     connectionRate,
                     forwarding,
                     Optional.of(other));
+        }
+
+        /** Returns the listener's port; empty if it has several, which the members then serve unchanged. */
+        public OptionalInt singlePort() {
+            return traffic instanceof Traffic.Ports(var _, PortRange(int first, int last), var _) && first == last
+                    ? OptionalInt.of(first)
+                    : OptionalInt.empty();
+        }
+
+        /** Returns the port on which a member serves the listener, or 0 if that is the client's destination port. */
+        public int memberPort(ServedMember member) {
+            return traffic instanceof Traffic.Ports ports && singlePort().isPresent()
+                    ? ports.memberPort().orElse(member.port())
+                    : 0;
         }
 
         /** Returns true if the listener matches UDP packets. */

@@ -43,6 +43,10 @@ final class TcpFlags {
         return tcp(family, RST, SYN | RST);
     }
 
+    static Match withoutSyn(IpFamily family) {
+        return tcp(family, 0, SYN);
+    }
+
     private static Match tcp(IpFamily family, int flags, int mask) {
         return Headers.transport(family, Protocol.TCP).with(Field.TCP_FLAGS, flags, mask);
     }

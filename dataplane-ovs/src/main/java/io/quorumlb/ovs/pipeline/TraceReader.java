@@ -169,6 +169,7 @@ public final class TraceReader {
                     SOURCE_NAT,
                     PEER,
                     ICMP_REPAIR,
+                    COPY_ERROR,
                     DIRECT_REPLY,
                     PROBE,
                     PROBE_ERROR,

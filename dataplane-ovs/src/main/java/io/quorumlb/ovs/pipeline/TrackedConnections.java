@@ -29,7 +29,7 @@ public record TrackedConnections(
      */
     public static final int MAX = 1 << 18;
 
-    /** The entry limit of each of the two source NAT zones, which all pools share. */
+    /** The entry limit of the source NAT connections that a switch accepts, over all pools. */
     public static final int SOURCE_NAT_MAX = 1 << 19;
 
     /** The entry limit of a shard of the connection table. It bounds the pause in which the switch lists the shard. */

@@ -10,6 +10,7 @@ import io.quorumlb.ovs.pipeline.OwnedVipPacketsTest;
 import io.quorumlb.ovs.pipeline.RealPacketsTest;
 import io.quorumlb.ovs.pipeline.ReplyEntryPacketsTest;
 import io.quorumlb.ovs.pipeline.SegmentClientPacketsTest;
+import io.quorumlb.ovs.pipeline.SourceNatFailoverPacketsTest;
 import io.quorumlb.ovs.pipeline.SourceNatPacketsTest;
 import io.quorumlb.ovs.pipeline.SweepPacketsTest;
 import io.quorumlb.ovs.pipeline.SwitchLifecycleTest;
@@ -40,6 +41,7 @@ class KernelDatapathTest {
             ReplyEntryPacketsTest.class,
             SwitchLifecycleTest.class,
             SourceNatPacketsTest.class,
+            SourceNatFailoverPacketsTest.class,
             OwnedVipPacketsTest.class,
             DirectPacketsTest.class,
             AffinityPacketsTest.class,

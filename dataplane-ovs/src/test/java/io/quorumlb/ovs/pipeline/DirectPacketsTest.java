@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -161,10 +160,7 @@ public class DirectPacketsTest {
         try {
             network.node(2)
                     .install(FlatFixture.intent(
-                            2,
-                            FlatFixture.ownership(2, 2, 2, OptionalInt.empty()),
-                            draining.listeners(),
-                            draining.pools()));
+                            2, FlatFixture.ownership(2, 2, 2), draining.listeners(), draining.pools()));
             network.node(2).announce(FlatFixture.vip(family));
             assertAlive(client, older);
         } finally {

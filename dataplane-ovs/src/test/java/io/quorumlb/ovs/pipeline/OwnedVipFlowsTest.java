@@ -9,7 +9,6 @@ import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.testbed.FlatFixture;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +21,7 @@ class OwnedVipFlowsTest {
     private static SwitchIntent intent(IpFamily family, int owner) {
         return FlatFixture.intent(
                 1,
-                FlatFixture.ownership(1, owner, owner, OptionalInt.empty()),
+                FlatFixture.ownership(1, owner, owner),
                 List.of(TestIntents.listener(1, POOL, FlatFixture.vip(family), Traffic.port(Protocol.TCP, 80))),
                 List.of(FlatFixture.pool(POOL, Forwarding.NAT, family, 8080, 1, 2)));
     }

@@ -32,7 +32,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -97,10 +96,7 @@ public class OwnedVipPacketsTest {
                 SwitchIntent.PoolStatus.EMPTY,
                 Optional.empty());
         return FlatFixture.intent(
-                node,
-                FlatFixture.ownership(node, owner, revision, OptionalInt.empty()),
-                List.of(listener),
-                List.of(empty));
+                node, FlatFixture.ownership(node, owner, revision), List.of(listener), List.of(empty));
     }
 
     private static void installEverywhere(IpFamily family, int owner) throws DatapathException {

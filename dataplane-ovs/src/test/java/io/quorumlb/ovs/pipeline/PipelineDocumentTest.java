@@ -38,7 +38,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -74,7 +73,7 @@ class PipelineDocumentTest {
             .toList();
 
     /** Returns a node with a source NAT pool that has a drained member, and with two source addresses. */
-    private static SwitchIntent sourceNat(IpFamily family, DatapathType datapath, boolean withPeers) {
+    private static SwitchIntent sourceNat(IpFamily family, DatapathType datapath, boolean filling) {
         ServedPool pool = FlatFixture.pool(7, Forwarding.SOURCE_NAT, family, 8080, 1)
                 .with(FlatFixture.pool(7, Forwarding.SOURCE_NAT, family, 8080, 1, 2)
                         .members());
@@ -82,25 +81,26 @@ class PipelineDocumentTest {
         SwitchIntent flat = FlatFixture.withSegment(
                 FlatFixture.intent(
                         2,
-                        FlatFixture.ownership(2, 3, 3, OptionalInt.of(1)),
+                        FlatFixture.ownership(2, 3, 3),
                         List.of(
-                                TestIntents.listener(1, 7, vip, Traffic.port(Protocol.TCP, 80)),
+                                TestIntents.listener(1, 7, vip, Traffic.port(Protocol.TCP, 80))
+                                        .with(TrackingFixture.movedFrom(7)),
                                 TestIntents.listener(2, 7, vip, Traffic.range(Protocol.TCP, 90, 99)),
                                 TestIntents.listener(3, 7, vip, new Traffic.AllPorts(Protocol.UDP))),
                         List.of(pool)),
-                segment -> segment.withPeers(withPeers ? segment.peers() : new TreeSet<>())
-                        .withSources(
+                segment -> segment.withSources(
                                 new TreeSet<>(List.of(FlatFixture.gateway(family, 2), FlatFixture.gateway(family, 9))))
                         .withRelayed(new TreeMap<>(Map.of(FlatFixture.gateway(family, 1), FlatFixture.nodeMac(1)))));
         return new SwitchIntent(
-                flat.uplink(),
-                flat.nextHops(),
-                flat.segments(),
-                flat.listeners(),
-                flat.pools(),
-                flat.routers(),
-                flat.slotFunction(),
-                datapath);
+                        flat.uplink(),
+                        flat.nextHops(),
+                        flat.segments(),
+                        flat.listeners(),
+                        flat.pools(),
+                        flat.routers(),
+                        flat.slotFunction(),
+                        datapath)
+                .with(TrackingFixture.replication(2).withFilling(filling));
     }
 
     private static SwitchIntent handingOver(SwitchIntent intent, DatapathType datapath) {

@@ -16,6 +16,7 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
@@ -32,10 +33,10 @@ import io.quorumlb.ovs.testbed.FlatHost;
 import io.quorumlb.ovs.testbed.FlatHost.Greeting;
 import io.quorumlb.ovs.testbed.FlatNetwork;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
+import io.quorumlb.ovs.testbed.TrackingFixture;
 import io.quorumlb.testing.Namespace;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,7 +97,12 @@ public class SourceNatPacketsTest {
     private static ServedPool moved(IpFamily family, Integer... lost) {
         return pool(family, 2)
                 .with(pool(family, 1, 2).members())
-                .with(new Handover(Optional.empty(), new TreeSet<>(List.of(lost)), false));
+                .with(new PoolTracking(
+                        1,
+                        Optional.empty(),
+                        new TreeSet<>(),
+                        new TreeSet<>(List.of(lost)),
+                        new TreeSet<>(List.of(lost))));
     }
 
     private static int memberId(int member) {
@@ -114,22 +120,11 @@ public class SourceNatPacketsTest {
     }
 
     private void install(IpFamily family, ServedPool pool) throws DatapathException {
-        net.node(1).install(FlatFixture.intent(1, listeners(family), List.of(pool)));
+        net.node(1).install(intent(1, listeners(family), List.of(pool)));
     }
 
-    private void install(IpFamily family, int node, int owner, OptionalInt previous, ServedPool pool)
-            throws DatapathException {
-        net.node(node)
-                .install(FlatFixture.intent(
-                        node, FlatFixture.ownership(node, owner, owner, previous), listeners(family), List.of(pool)));
-    }
-
-    /** Points the neighbour entries for the VIP at a node, as an announcement would, but without a delay. */
-    private void steer(IpFamily family, int node) {
-        for (FlatHost host : List.of(net.client(), net.router(), net.node(1).host())) {
-            String mac = FlatFixture.nodeMac(node).toString();
-            host.namespace().ip("neigh", "replace", address(family).toString(), "lladdr", mac, "dev", "eth0");
-        }
+    private static SwitchIntent intent(int node, List<ServedListener> listeners, List<ServedPool> pools) {
+        return TrackingFixture.intent(node, listeners, pools);
     }
 
     /** Sends a datagram from a fixed port; returns the server's name and the source address that it saw. */
@@ -209,7 +204,7 @@ public class SourceNatPacketsTest {
     void oneClientPortReachesOneMemberThroughSeveralPoolsAndRanges(IpFamily family) throws DatapathException {
         IpAddress vip = address(family);
         net.node(1)
-                .install(FlatFixture.intent(
+                .install(intent(
                         1,
                         List.of(
                                 TestIntents.listener(1, POOL, vip, Traffic.port(Protocol.TCP, 80)),
@@ -292,9 +287,9 @@ public class SourceNatPacketsTest {
                 PoolStatus.EMPTY,
                 full.handover(),
                 Forwarding.SOURCE_NAT,
-                Optional.empty());
+                full.tracking());
         ServedPool fallback = FlatFixture.pool(8, Forwarding.SOURCE_NAT, family, PORT, 3);
-        Function<EmptyPolicy, SwitchIntent> with = policy -> FlatFixture.intent(
+        Function<EmptyPolicy, SwitchIntent> with = policy -> intent(
                 1,
                 List.of(new ServedListener(
                         1,
@@ -379,7 +374,7 @@ public class SourceNatPacketsTest {
     void errorThatEcmpDeliversToAnotherNodeReachesTheMember(IpFamily family) throws DatapathException {
         IpAddress routed = FlatFixture.address(family, 99, 10);
         for (int node = 1; node <= 2; node++) {
-            net.node(node).install(FlatFixture.intent(node, listeners(routed), List.of(pool(family, 2))));
+            net.node(node).install(intent(node, listeners(routed), List.of(pool(family, 2))));
         }
         Namespace router = net.router().namespace();
         String version = family == IpFamily.IPV4 ? "-4" : "-6";
@@ -412,79 +407,15 @@ public class SourceNatPacketsTest {
 
     @ParameterizedTest
     @EnumSource
-    void plannedMovesKeepConnections(IpFamily family) throws DatapathException {
-        IpAddress vip = address(family);
-        ServedPool pool = pool(family, 1);
-        List<FlatHost> clients =
-                List.of(net.client(), net.farClient(), net.node(1).host());
-        List<Runnable> checks = new ArrayList<>();
-        for (int owner = 1; owner <= 3; owner++) {
-            for (int node = 1; node <= owner; node++) {
-                install(family, node, owner, node == 1 ? OptionalInt.empty() : OptionalInt.of(node - 1), pool);
-            }
-            steer(family, owner);
-            String source = "member1 " + gateway(family, owner);
-            for (FlatHost client : clients) {
-                Greeting open = client.connect(vip, 80);
-                assertEquals(gateway(family, owner), open.client());
-                int port = nextPort++;
-                checks.add(() -> {
-                    assertEquals(FlatHost.OK, client.echo(open, 5000), client.name() + " via " + source);
-                    assertEquals(source, flow(client, vip, port), client.name());
-                });
-            }
-            checks.forEach(Runnable::run);
-        }
-
-        // A client that has missed the announcement still reaches the previous owner.
-        steer(family, 2);
-        checks.subList(clients.size(), checks.size()).forEach(Runnable::run);
-        int port = nextPort++;
-        assertEquals("member1 " + gateway(family, 2), flow(net.client(), vip, port));
-        steer(family, 3);
-        assertEquals("member1 " + gateway(family, 2), flow(net.client(), vip, port));
-    }
-
-    @Test
-    void failoverResetsConnectionsAtOnceAndServesNewOnes() throws DatapathException {
-        IpFamily family = IpFamily.IPV6;
-        install(family, pool(family, 1));
-        Greeting open = net.farClient().connect(address(family), 80);
-        int port = nextPort++;
-        assertEquals("member1 " + gateway(family, 1), flow(net.farClient(), address(family), port));
-        install(family, 2, 2, OptionalInt.empty(), pool(family, 1));
-        steer(family, 2);
-        assertEquals(RESET, net.farClient().echo(open, 100));
-        assertEquals("member1 " + gateway(family, 2), flow(net.farClient(), address(family), port));
-    }
-
-    @Test
-    void connectionThatNoNodeKeepsIsResetEvenIfNodesDisagree() throws DatapathException {
-        IpFamily family = IpFamily.IPV4;
-        install(family, pool(family, 1));
-        Greeting released = net.client().connect(address(family), 80);
-        int port = nextPort++;
-        assertEquals("member1 " + gateway(family, 1), flow(net.client(), address(family), port));
-        // Each node takes itself for the owner and the other for the previous one.
-        install(family, 1, 1, OptionalInt.of(2), moved(family, memberId(1)));
-        install(family, 2, 2, OptionalInt.of(1), moved(family, memberId(1)));
-        steer(family, 2);
-        assertEquals("member2 " + gateway(family, 2), flow(net.client(), address(family), nextPort++));
-        assertEquals(RESET, net.client().echo(released, 100));
-        assertEquals("member2 " + gateway(family, 2), flow(net.client(), address(family), port));
-    }
-
-    @ParameterizedTest
-    @EnumSource
     void repliesFollowASourceAddressThatHasFailedOver(IpFamily family) throws DatapathException {
         install(family, pool(family, 2));
         Greeting open = net.client().connect(address(family), 80);
         IpAddress source = gateway(family, 1);
-        SwitchIntent first = FlatFixture.intent(1, listeners(family), List.of(pool(family, 2)));
+        SwitchIntent first = intent(1, listeners(family), List.of(pool(family, 2)));
         net.node(1).install(FlatFixture.withSegment(first, segment -> segment.withGateways(new TreeSet<>())));
         net.node(2)
                 .install(FlatFixture.withSegment(
-                        FlatFixture.intent(2, listeners(family), List.of(pool(family, 2))),
+                        intent(2, listeners(family), List.of(pool(family, 2))),
                         segment -> segment.withGateways(new TreeSet<>(List.of(source, gateway(family, 2))))
                                 .withRelayed(
                                         new TreeMap<>(Map.of(source, net.node(1).mac())))));
@@ -493,7 +424,7 @@ public class SourceNatPacketsTest {
             assertEquals(FlatHost.OK, net.client().echo(open, 5000));
             assertEquals(source, net.client().connect(address(family), 80).client());
         } finally {
-            net.node(2).install(FlatFixture.intent(2, List.of(), List.of()));
+            net.node(2).install(intent(2, List.of(), List.of()));
             net.member(2).forgetNeighbours();
         }
     }
@@ -509,7 +440,7 @@ public class SourceNatPacketsTest {
         SortedSet<IpAddress> sources = new TreeSet<>(List.of(gateway(family, 1), gateway(family, -9)));
         net.node(1)
                 .install(FlatFixture.withSegment(
-                        FlatFixture.intent(1, limited, List.of(pool(family, 1))),
+                        intent(1, limited, List.of(pool(family, 1))),
                         segment -> segment.withGateways(sources).withSources(sources)));
         assertEquals(FlatHost.OK, net.client().echo(old, 100));
         SortedSet<IpAddress> seen = new TreeSet<>();
@@ -526,7 +457,7 @@ public class SourceNatPacketsTest {
     @EnumSource
     void portExhaustionIsCountedAndLeaksNothing(IpFamily family) throws DatapathException {
         IpAddress vip = address(family);
-        SwitchIntent intent = FlatFixture.intent(1, listeners(family), List.of(pool(family, 2)));
+        SwitchIntent intent = intent(1, listeners(family), List.of(pool(family, 2)));
         net.node(1).install(intent);
         List<Flow> onePort = TestIntents.withSourcePort(Pipeline.flows(intent), 1000);
         OvsDatapath datapath = net.node(1).datapath();
@@ -565,15 +496,11 @@ public class SourceNatPacketsTest {
     @EnumSource
     void traceAgreesWithThePrediction(IpFamily family) throws DatapathException {
         var tracer = new PacketTracer(net.node(1).bridge());
-        SwitchIntent moved = FlatFixture.intent(
-                1,
-                FlatFixture.ownership(1, 1, 2, OptionalInt.of(2)),
-                listeners(family),
-                List.of(pool(family, 1, 2, 3)));
+        SwitchIntent plain = intent(1, listeners(family), List.of(pool(family, 1, 2, 3)));
         for (SwitchIntent intent : List.of(
-                moved,
-                moved.withSlotFunction(SlotFunction.DP_HASH),
-                FlatFixture.withSegment(moved, segment -> segment.withSources(new TreeSet<>())))) {
+                plain,
+                plain.withSlotFunction(SlotFunction.DP_HASH),
+                FlatFixture.withSegment(plain, segment -> segment.withSources(new TreeSet<>())))) {
             net.node(1).install(intent);
             for (int protocol : new int[] {Tuple.TCP, Tuple.UDP}) {
                 var tuple = new Tuple(FlatFixture.farClient(family), address(family), protocol, 4711, 80);

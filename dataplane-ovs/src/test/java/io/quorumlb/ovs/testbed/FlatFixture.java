@@ -134,16 +134,12 @@ public final class FlatFixture {
 
     /** Returns the intent of a node while node 1 owns all VIPs of the listeners, at revision 1. */
     public static SwitchIntent intent(int node, List<ServedListener> listeners, List<ServedPool> pools) {
-        return intent(node, ownership(node, 1, 1, OptionalInt.empty()), listeners, pools);
+        return intent(node, ownership(node, 1, 1), listeners, pools);
     }
 
     /** Returns a node's view of an ownership. */
-    public static SegmentVip ownership(int node, int owner, long revision, OptionalInt previous) {
-        return new SegmentVip(
-                node == owner,
-                revision,
-                Optional.of(nodeMac(owner)),
-                previous.stream().mapToObj(FlatFixture::nodeMac).findFirst());
+    public static SegmentVip ownership(int node, int owner, long revision) {
+        return new SegmentVip(node == owner, revision);
     }
 
     /** Returns the intent of a node. All VIPs of the listeners that lie on the link have the given ownership. */
@@ -158,6 +154,11 @@ public final class FlatFixture {
         SortedMap<IpFamily, MacAddress> router = byFamily(_ -> mac(ROUTER));
         SegmentPort segment = new SegmentPort(port, both(family -> gateway(family, node)))
                 .withSources(both(family -> gateway(family, node)))
+                .withPeerSources(new TreeSet<>(IntStream.rangeClosed(1, NODES_MAX)
+                        .filter(other -> other != node)
+                        .boxed()
+                        .flatMap(other -> both(family -> gateway(family, other)).stream())
+                        .toList()))
                 .withVips(vips)
                 .withPeers(new TreeSet<>(IntStream.rangeClosed(1, NODES_MAX)
                         .filter(other -> other != node)

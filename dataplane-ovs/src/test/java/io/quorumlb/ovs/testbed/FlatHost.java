@@ -98,6 +98,21 @@ public final class FlatHost implements AutoCloseable {
         succeed("finish", connection.id());
     }
 
+    /** Waits for a byte that the server sends unasked; returns {@link #OK} or the error. */
+    public String hear(Greeting connection) {
+        return result("hear", connection.id(), LONG_SECONDS);
+    }
+
+    /** As the server of a connection, sends one byte. */
+    public void speak(Greeting connection) {
+        succeed("speak", connection.clientPort());
+    }
+
+    /** As the server of a connection, resets it. */
+    public void abort(Greeting connection) {
+        succeed("abort", connection.clientPort());
+    }
+
     /** Resets a connection. */
     public void reset(Greeting connection) {
         succeed("close", connection.id());

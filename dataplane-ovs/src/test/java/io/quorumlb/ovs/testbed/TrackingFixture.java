@@ -9,6 +9,8 @@ import io.quorumlb.maglev.TableMember;
 import io.quorumlb.ovs.connection.ListenerHandover;
 import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.connection.Replication;
+import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.TestIntents;
 import java.util.List;
@@ -35,6 +37,14 @@ public final class TrackingFixture {
                         new Replication.Peer(FlatFixture.PORT, FlatFixture.nodeMac(node), FlatFixture.nodeMac(other)))
                 .toList();
         return new Replication(TAG, peers, peers, false);
+    }
+
+    /** Returns the intent of one of three nodes. Pools without a handover are idle. */
+    public static SwitchIntent intent(int node, List<ServedListener> listeners, List<ServedPool> pools) {
+        List<ServedPool> tracked = pools.stream()
+                .map(pool -> pool.with(pool.tracking().orElse(PoolTracking.IDLE)))
+                .toList();
+        return FlatFixture.intent(node, listeners, tracked).with(replication(node));
     }
 
     /** Returns a pool with other weights of its members, in their order, and another slot count. */

@@ -8,7 +8,6 @@ import io.quorumlb.proto.v1.VipState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -53,9 +52,6 @@ final class MaintenanceEntry extends MaintenanceProgress {
         if (!vips.isEmpty() && vipsNotMoved(response).isEmpty()) {
             reportOnce("VIPs moved to "
                     + vips.stream().map(Vip::getOwner).distinct().sorted().collect(Collectors.joining(", ")));
-            sourceNatVips(response)
-                    .ifPresent(names ->
-                            reportOnce("it keeps the source NAT connections that it accepted for %s".formatted(names)));
         }
         if (!response.getLeader().isEmpty() && !response.getLeader().equals(node)) {
             reportOnce(response.getLeader() + " is the leader");
@@ -109,13 +105,6 @@ final class MaintenanceEntry extends MaintenanceProgress {
                 .toList();
     }
 
-    /** Names the VIPs whose older connections exist only in the node's switch; empty if there are none. */
-    private static Optional<String> sourceNatVips(GetNodeMaintenanceResponse response) {
-        List<Vip> vips =
-                response.getVipsList().stream().filter(Vip::getSourceNat).toList();
-        return vips.isEmpty() ? Optional.empty() : Optional.of(names(vips));
-    }
-
     private static String names(List<Vip> vips) {
         return (vips.size() == 1 ? "VIP " : "VIPs ")
                 + NameList.of(vips.stream().map(Vip::getAddress).toList());
@@ -131,11 +120,8 @@ final class MaintenanceEntry extends MaintenanceProgress {
     String summary(GetNodeMaintenanceResponse last) {
         String node = last.getNode();
         if (isDone()) {
-            String idle = sourceNatVips(last)
-                    .map(", which breaks the idle source NAT connections that it still has for %s"::formatted)
-                    .orElse("");
-            return "%s can be restarted%s; it stays in maintenance until 'lbctl node maintenance off %s'"
-                    .formatted(node, idle, node);
+            return "%s can be restarted; it stays in maintenance until 'lbctl node maintenance off %s'"
+                    .formatted(node, node);
         }
         if (!last.hasMaintenance()) {
             return "%s is not in maintenance".formatted(node);
@@ -147,9 +133,6 @@ final class MaintenanceEntry extends MaintenanceProgress {
         if (pending.isEmpty() && !last.hasPackets()) {
             pending = List.of("node %s receives no traffic counters from it; query another node with --endpoints"
                     .formatted(last.getAnsweredBy()));
-        } else if (pending.isEmpty() && sourceNatVips(last).isPresent()) {
-            pending = List.of("it still carries source NAT connections for %s, which a restart would break"
-                    .formatted(sourceNatVips(last).get()));
         } else if (pending.isEmpty()) {
             pending = List.of("it still receives packets from a client or router that ignores the routes;"
                     + " 'lbctl listener stats' shows the listener");

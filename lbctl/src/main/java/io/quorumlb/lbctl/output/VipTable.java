@@ -25,7 +25,7 @@ public final class VipTable {
                     Cell.of(vip.getOwner()),
                     state,
                     Cell.of(String.join(", ", vip.getListenersList())),
-                    Cell.of(String.join(", ", vip.getPreviousOwnersList())),
+                    Cell.of(vip.getPreviousOwner()),
                     Cell.of(vip.getRevision()),
                     Cell.of(String.join("; ", details)));
             details.forEach(detail -> table.note("%s: %s".formatted(vip.getAddress(), detail), state.tone()));

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
                 + " announces have no owner and are not listed.",
         footer = {
             "lbctl vip list",
-            "# Show one node's VIPs with their previous owners",
+            "# Show one node's VIPs with their previous owner",
             "lbctl vip list --node n2 -o wide"
         })
 public final class VipList implements SessionCommand {

@@ -12,8 +12,7 @@ import picocli.CommandLine.Parameters;
 
 /** Moves an owned VIP to another node. */
 @Command(
-        description = "Move a VIP to another node, keeping its connections. Waits until the new owner answers for it."
-                + " Source NAT connections still depend on the previous owner until they end.",
+        description = "Move a VIP to another node, keeping its connections. Waits until the new owner answers for it.",
         footer = {
             "lbctl vip move 192.0.2.50 n2",
             "# Move it to the node with the fewest VIPs",

@@ -10,6 +10,8 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.connection.ConnectionEntry;
+import io.quorumlb.ovs.connection.SourceAddressId;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
@@ -27,15 +29,14 @@ import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.TestIntents;
 import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
+import io.quorumlb.ovs.testbed.TrackingFixture;
 import io.quorumlb.simulated.ovs.Packet;
-import io.quorumlb.simulated.ovs.SimulatedConntrack;
 import io.quorumlb.simulated.ovs.SimulatedSwitch;
 import io.quorumlb.simulated.ovs.Verdict;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -54,10 +55,9 @@ class SourceNatContractTest {
     private static final int SYN = 0x02;
     private static final int SYN_ACK = 0x12;
     private static final int ACK = 0x10;
+    private static final int RST = 0x04;
 
     private final SimulatedSwitch model = new SimulatedSwitch(OWNER, List.of(new SwitchPort(PORT, "p1", nodeMac(1))));
-    private final SimulatedConntrack conntrack = new SimulatedConntrack();
-    private final SortedMap<FlowKey, Long> matched = new TreeMap<>();
 
     @ParameterizedTest
     @EnumSource
@@ -68,9 +68,8 @@ class SourceNatContractTest {
         IpAddress source = FlatFixture.gateway(family, 1);
         MacAddress clientMac = FlatFixture.mac(50);
         MacAddress memberMac = FlatFixture.mac(21);
-        SwitchIntent intent = FlatFixture.intent(
+        SwitchIntent intent = TrackingFixture.intent(
                 1,
-                FlatFixture.ownership(1, 1, 2, OptionalInt.of(2)),
                 List.of(
                         TestIntents.listener(1, 7, vip, Traffic.port(Protocol.TCP, 80)),
                         TestIntents.listener(2, 7, vip, Traffic.port(Protocol.UDP, 80))),
@@ -89,6 +88,7 @@ class SourceNatContractTest {
             for (Datapath datapath : List.of(real, model)) {
                 datapath.install(FlowDelta.between(datapath.readBack().ownFlows(), flows));
             }
+            ovs.appctl("dpctl/ct-disable-tcp-seq-chk");
             Packet request = Packet.tcp(PORT, clientMac, nodeMac(1), client, 4711, vip, 80);
             Packet reply = Packet.tcp(PORT, memberMac, nodeMac(1), member, 8080, source, SOURCE_PORT);
             Packet datagram = Packet.udp(PORT, clientMac, nodeMac(1), client, 4711, vip, 80);
@@ -105,23 +105,55 @@ class SourceNatContractTest {
                     Optional.empty(),
                     send(ovs, request.with(Field.TCP_SRC, 4712).with(Field.TCP_FLAGS, SYN)));
 
-            assertEquals(nodeMac(2), send(ovs, datagram).orElseThrow().destinationMac());
-            Packet fromPeer = datagram.with(Field.ETH_SRC, nodeMac(2).value());
             assertEquals(
                     endpoints(forwarded),
-                    endpoints(send(ovs, fromPeer.with(Field.IP_TTL, 0)).orElseThrow()));
+                    endpoints(send(ovs, request.with(Field.TCP_FLAGS, ACK)).orElseThrow()));
+            assertEquals(
+                    endpoints(returned),
+                    endpoints(send(ovs, reply.with(Field.TCP_FLAGS, RST)).orElseThrow()));
+
             Packet response = Packet.udp(PORT, memberMac, nodeMac(1), member, 8080, source, SOURCE_PORT);
-            assertEquals(endpoints(returned), endpoints(send(ovs, response).orElseThrow()));
-            Packet unknown = fromPeer.with(Field.UDP_SRC, 4712).with(Field.IP_TTL, 4);
-            assertEquals(3, send(ovs, unknown).orElseThrow().get(Field.IP_TTL));
+            for (int i = 0; i < 2; i++) {
+                assertEquals(endpoints(forwarded), endpoints(send(ovs, datagram).orElseThrow()));
+                assertEquals(endpoints(returned), endpoints(send(ovs, response).orElseThrow()));
+            }
+
+            // A connection that this node had opened before a restart.
+            long detail = 1L << SourceAddressId.BITS | SourceAddressId.of(source);
+            var restored = new ConnectionEntry(
+                    Protocol.TCP,
+                    client,
+                    4713,
+                    vip,
+                    80,
+                    ConnectionEntry.ESTABLISHED | 71,
+                    2000L << (ConnectionEntry.SOURCE_PORT_OFFSET - Long.SIZE) | clientMac.value(),
+                    detail << ConnectionEntry.DETAIL_OFFSET | 7 << ConnectionEntry.POOL_OFFSET | 1);
+            for (Datapath datapath : List.of(real, model)) {
+                datapath.connections().restore(TrackingFixture.TAG, List.of(restored));
+            }
+            assertEquals(
+                    List.of(vip, 80, client, 4713, clientMac),
+                    endpoints(send(ovs, reply.with(Field.TCP_DST, 2000).with(Field.TCP_FLAGS, ACK))
+                            .orElseThrow()));
+            for (int flags : new int[] {ACK, RST}) {
+                assertEquals(
+                        List.of(source, 2000, member, 8080, memberMac),
+                        endpoints(send(ovs, request.with(Field.TCP_SRC, 4713).with(Field.TCP_FLAGS, flags))
+                                .orElseThrow()));
+            }
 
             ovs.appctl("revalidator/purge");
-            SortedMap<FlowKey, Long> counted = new TreeMap<>();
-            real.readBack().own().values().stream()
-                    .filter(flow -> flow.packets() > 0)
-                    .forEach(flow -> counted.put(flow.flow().key(), flow.packets()));
-            assertEquals(matched, counted);
+            assertEquals(counters(real), counters(model));
         }
+    }
+
+    private static SortedMap<FlowKey, Long> counters(Datapath datapath) throws DatapathException {
+        SortedMap<FlowKey, Long> counted = new TreeMap<>();
+        datapath.readBack().own().values().stream()
+                .filter(flow -> flow.packets() > 0)
+                .forEach(flow -> counted.put(flow.flow().key(), flow.packets()));
+        return counted;
     }
 
     private static List<Object> endpoints(Packet packet) {
@@ -136,8 +168,7 @@ class SourceNatContractTest {
     /** Sends a packet through both switches, and returns it as it leaves the simulated one. */
     private Optional<Packet> send(PrivateSwitch ovs, Packet packet) {
         DummyPort.receive(ovs, packet);
-        Verdict verdict = model.trace(packet, conntrack);
-        verdict.path().forEach(key -> matched.merge(key, 1L, Long::sum));
+        Verdict verdict = model.forward(packet);
         return verdict instanceof Verdict.Sent sent ? Optional.of(sent.first().packet()) : Optional.empty();
     }
 }

@@ -26,7 +26,9 @@ final class VipChecks {
     private record Committed(Optional<VipOwner> owner, boolean withdrawn) {
         static Committed of(ClusterState state, IpAddress vip) {
             return new Committed(
-                    state.ownership().owner(vip).map(owner -> new VipOwner(owner.node(), owner.revision(), List.of())),
+                    state.ownership()
+                            .owner(vip)
+                            .map(owner -> new VipOwner(owner.node(), owner.revision(), Optional.empty())),
                     VipWithdrawal.reason(state, vip).isPresent());
         }
     }

@@ -27,7 +27,6 @@ import io.quorumlb.node.core.vip.VipPlan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -68,7 +67,7 @@ class VipFailoverTest {
 
         assertTrue(took.toMillis() < 1500, took::toString);
         VipOwner owner = cluster.owner(OF_N3);
-        assertEquals(List.of(), owner.previousOwners());
+        assertEquals(Optional.empty(), owner.previousOwner());
         assertEquals(List.of(owner.node()), cluster.announcers(OF_N3));
         assertEquals(
                 1, sim.node(N2).said("VIP failed over vip=10.30.0.53 from=n3").size());
@@ -161,11 +160,8 @@ class VipFailoverTest {
         Duration took = cluster.awaitMovedFrom(OF_N3, N3, Duration.ofSeconds(22));
 
         assertTrue(took.toSeconds() >= 19, took::toString);
-        assertEquals(List.of(N3), cluster.owner(OF_N3).previousOwners());
-        // Both directions of its source NAT connections still lead to its switch.
+        assertEquals(Optional.of(N3), cluster.owner(OF_N3).previousOwner());
         sim.run(SECOND);
-        assertEquals(
-                Optional.of(cluster.mac(N3)), previousMac(cluster.owner(OF_N3).node(), OF_N3));
         assertEquals(
                 Map.of(IpAddress.parse("10.30.0.253"), cluster.mac(N3)),
                 cluster.port(sim.log.state().ownerOf(new GatewayId(2, N3))).relayed());
@@ -202,33 +198,12 @@ class VipFailoverTest {
         sim.run(SECOND);
 
         VipOwner owner = cluster.owner(OF_N3);
-        assertEquals(List.of(N3), owner.previousOwners());
-        assertEquals(Optional.of(cluster.mac(N3)), previousMac(owner.node(), OF_N3));
+        assertEquals(Optional.of(N3), owner.previousOwner());
         NodeId failoverOwner = sim.log.state().ownerOf(new GatewayId(2, N3));
         assertEquals(
                 Map.of(IpAddress.parse("10.30.0.253"), cluster.mac(N3)),
                 cluster.port(failoverOwner).relayed());
-    }
-
-    @Test
-    void twoMovesChainTheOwnersAndADeadOneIsSkipped() {
-        cluster.move(OF_N2, N3);
-        cluster.move(OF_N2, N1);
-        sim.run(SECOND);
-        assertEquals(Optional.of(cluster.mac(N3)), previousMac(N1, OF_N2));
-        assertEquals(Optional.of(cluster.mac(N2)), previousMac(N3, OF_N2));
-        assertEquals(Optional.empty(), previousMac(N2, OF_N2));
-        long revision = cluster.owner(OF_N2).revision();
-
-        cluster.kill(N3);
-        sim.run(Duration.ofSeconds(2));
-
-        assertEquals(new VipOwner(N1, revision, List.of(N2)), cluster.owner(OF_N2));
-        assertEquals(Optional.of(cluster.mac(N2)), previousMac(N1, OF_N2));
-    }
-
-    private Optional<MacAddress> previousMac(NodeId node, IpAddress vip) {
-        return Objects.requireNonNull(cluster.port(node).vips().get(vip)).previousMac();
+        assertTrue(cluster.port(failoverOwner).peerSources().contains(IpAddress.parse("10.30.0.253")));
     }
 
     @Test

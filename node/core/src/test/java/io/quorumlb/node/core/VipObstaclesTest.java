@@ -11,20 +11,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.Forwarding;
-import io.quorumlb.net.IpAddress;
-import io.quorumlb.net.MacAddress;
-import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.flow.SwitchDatabase;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -57,12 +52,6 @@ class VipObstaclesTest {
         sim.node(node)
                 .deliver(new NodeEvent.DatabaseRead(
                         new SwitchDatabase("3.1.0", Optional.of(bridge), ports, new TreeMap<>())));
-    }
-
-    private Optional<MacAddress> previousMac(IpAddress vip) {
-        return Objects.requireNonNull(
-                        cluster.port(cluster.owner(vip).node()).vips().get(vip))
-                .previousMac();
     }
 
     @Test
@@ -125,30 +114,13 @@ class VipObstaclesTest {
     }
 
     @Test
-    void newUdpFlowsAvoidAPreviousOwnerWhileItsLinkIsDown() {
-        useSourceNat("app");
-        sim.log.operator(new Command.CreateListener("app", TestObjects.listener(0, "dns", OF_N3, Protocol.UDP, 53, 0)));
-        cluster.move(OF_N3, N2);
-        cluster.move(OF_N3, N1);
-        assertEquals(Optional.of(cluster.mac(N2)), previousMac(OF_N3));
-
-        setLink(N2, "x-p3", "down");
-        sim.run(Duration.ofSeconds(5));
-        assertEquals(Optional.of(cluster.mac(N3)), previousMac(OF_N3));
-
-        setLink(N2, "x-p3", "up");
-        sim.run(Duration.ofSeconds(5));
-        assertEquals(Optional.of(cluster.mac(N2)), previousMac(OF_N3));
-    }
-
-    @Test
-    void tcpConnectionsStayOnAPreviousOwnerThatIsOutOfService() {
+    void nodeThatTakesItselfOutOfServiceBecomesThePreviousOwner() {
         useSourceNat("app");
         sim.node(N3).answering.remove(ClusterFixture.BE1);
 
         cluster.awaitMovedFrom(OF_N3, N3, LIMIT);
 
         assertFalse(sim.log.state().inService(N3));
-        assertEquals(Optional.of(cluster.mac(N3)), previousMac(OF_N3));
+        assertEquals(Optional.of(N3), cluster.owner(OF_N3).previousOwner());
     }
 }

@@ -175,7 +175,7 @@ class OwnedVipApiTest {
         Vip moved = moveAndWait(VIP6, "n3");
 
         assertEquals(first, retried(() -> api("n1").moveVip(request.build())));
-        assertEquals(List.of("n2", "n1"), moved.getPreviousOwnersList());
+        assertEquals("n2", moved.getPreviousOwner());
         assertEquals(moved.getRevision(), awaitVip("n1", VIP6, _ -> true).getRevision());
         CommittedChange change = api("n1")
                 .listChanges(
@@ -222,7 +222,7 @@ class OwnedVipApiTest {
             Vip moved = awaitVip(
                     "n1", VIP, vip -> !vip.getOwner().equals("n3") && vip.getState() == VipState.VIP_STATE_ANSWERED);
 
-            assertTrue(moved.getPreviousOwnersList().contains("n3"));
+            assertEquals("n3", moved.getPreviousOwner());
             assertTrue(api("n1")
                     .getNodeMaintenance(
                             GetNodeMaintenanceRequest.newBuilder().setNode("n3").build())
@@ -249,7 +249,7 @@ class OwnedVipApiTest {
 
         Vip moved = awaitVip(
                 "n2", VIP6, vip -> !vip.getOwner().equals("n3") && vip.getState() == VipState.VIP_STATE_ANSWERED);
-        assertFalse(moved.getPreviousOwnersList().contains("n3"));
+        assertEquals("", moved.getPreviousOwner());
     }
 
     @Test

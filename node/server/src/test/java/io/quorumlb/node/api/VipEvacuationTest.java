@@ -63,7 +63,7 @@ class VipEvacuationTest {
                 state -> state.cluster()
                         .ownership()
                         .owner(VIP)
-                        .filter(owner -> !owner.previousOwners().isEmpty())
+                        .filter(owner -> owner.previousOwner().isPresent())
                         .isPresent(),
                 PATIENCE));
     }

@@ -75,7 +75,7 @@ final class MeteredNode implements AutoCloseable {
                             1_700_000_000_000L,
                             Optional.of(new VipHealth(
                                     Ipv4Address.parse("10.99.0.10"),
-                                    Optional.of(new VipOwner(new NodeId("n1"), 5, List.of())),
+                                    Optional.of(new VipOwner(new NodeId("n1"), 5, Optional.empty())),
                                     VipHealth.State.ANSWERED,
                                     "",
                                     List.of())))),

@@ -26,8 +26,11 @@ final class OwnershipIntents {
         cluster.nodeLinks().keySet().stream()
                 .filter(node -> !node.equals(self))
                 .forEach(node -> cluster.ownership().mac(node, segment.name()).ifPresent(peers::add));
+        SortedSet<IpAddress> peerSources = new TreeSet<>(segment.allSources());
+        peerSources.removeAll(segment.sourcesOf(self));
         return new SegmentPort(port, cluster.gatewaysOf(segment, self))
                 .withSources(segment.sourcesOf(self))
+                .withPeerSources(peerSources)
                 .withVips(vips(cluster, segment, self))
                 .withPeers(peers)
                 .withRelayed(relayed(cluster, segment, self));
@@ -44,28 +47,15 @@ final class OwnershipIntents {
                         new SegmentVip(
                                 owner.map(VipOwner::node).equals(Optional.of(self))
                                         && VipWithdrawal.reason(cluster, vip).isEmpty(),
-                                owner.map(VipOwner::revision).orElse(0L),
-                                owner.flatMap(it -> ownership.mac(it.node(), segment.name())),
-                                owner.flatMap(it -> passingOn(cluster, vip, it).predecessorOf(self))
-                                        .flatMap(previous -> ownership.mac(previous, segment.name()))));
+                                owner.map(VipOwner::revision).orElse(0L)));
             }
         });
         return vips;
     }
 
     /**
-     * Returns the ownership with the previous owners that get unknown packets. One that is out of service may have lost
-     * its link. That costs a TCP listener only the connections on that node, but a UDP listener all new flows.
-     */
-    private static VipOwner passingOn(ClusterState cluster, IpAddress vip, VipOwner owner) {
-        return !cluster.outOfService().isEmpty() && VipOwner.previousOwnersSeeNewFlows(cluster.model(), vip)
-                ? owner.withoutPreviousOwners(node -> !cluster.inService(node))
-                : owner;
-    }
-
-    /**
-     * Returns the addresses that this node has taken over, each with its preferred owner's MAC address. That node holds
-     * the source NAT connections that use them.
+     * Returns the addresses that this node has taken over, each with its preferred owner's MAC address. Only that node
+     * knows the half-open source NAT connections that use them.
      */
     private static SortedMap<IpAddress, MacAddress> relayed(ClusterState cluster, Segment segment, NodeId self) {
         SortedMap<IpAddress, MacAddress> relayed = new TreeMap<>();

@@ -40,7 +40,7 @@ public final class VipClaims {
         boolean tookOver = step.log.cluster().vipOwners().values().stream()
                 .filter(owner ->
                         owner.revision() > sinceRevision && owner.node().equals(step.settings.self()))
-                .flatMap(owner -> owner.previousOwners().stream())
+                .flatMap(owner -> owner.previousOwner().stream())
                 .anyMatch(previous -> PeerPathProbe.silent(step, previous));
         if (tookOver) {
             step.gateways = step.gateways.withNextClaims(step.now);

@@ -112,7 +112,7 @@ public final class VipHealthEvaluator {
         }
         // A starting controller has not changed the switch yet.
         boolean starting = vips.verifiedRevision() == 0 && report.datapath().flowModsSent() == 0;
-        return starting || !owner.previousOwners().isEmpty();
+        return starting || owner.previousOwner().isPresent();
     }
 
     private String whyUnassigned(IpAddress vip) {

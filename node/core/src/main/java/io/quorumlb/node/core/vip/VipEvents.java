@@ -42,7 +42,7 @@ public final class VipEvents {
                     vip,
                     owner.node(),
                     owner.revision());
-        } else if (owner.previousOwners().contains(from.get())) {
+        } else if (owner.previousOwner().equals(from)) {
             step.logEvent(
                     Severity.INFO,
                     "vip-moved",

@@ -11,7 +11,6 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.VipWithdrawal;
 import io.quorumlb.node.core.gateway.NodeRatings;
 import io.quorumlb.node.core.gateway.state.VipFailoverState;
-import io.quorumlb.node.core.gateway.state.VipFailoverState.Expiry;
 import io.quorumlb.node.core.gateway.state.VipFailoverState.Unanswered;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -40,7 +39,6 @@ public final class VipFailover {
     /** Limits the rate of Raft entries that forged claims can cause. */
     private static final Duration RENEWAL_DELAY = Duration.ofSeconds(1);
 
-    private static final Duration PREVIOUS_OWNERS_KEPT = Duration.ofDays(1);
     private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RETRY = Duration.ofMillis(200);
 
@@ -89,35 +87,19 @@ public final class VipFailover {
     private void check() {
         DecisionInputs inputs = inputs();
         VipFailoverState before = step.gateways.vipFailover();
-        long expired = before.expiry()
-                .filter(next -> step.now.reached(next.at()))
-                .map(Expiry::revision)
-                .orElse(0L);
-        if (expired == 0 && before.unanswered().isEmpty() && inputs.isSameAs(before.plannedInputs())) {
+        if (before.unanswered().isEmpty() && inputs.isSameAs(before.plannedInputs())) {
             return;
         }
-        Optional<Command> assignment = planAssignment(expired);
+        Optional<Command> assignment = planAssignment();
         // A node without a committed link cannot own a VIP, but a failover does not wait for one.
         Optional<Command> command = assignment.or(() -> LinkRegistration.change(cluster, candidates));
-        var next = before.with()
-                .unanswered(timers)
-                .expiry(before.expiry().filter(_ -> expired == 0).or(this::nextExpiry))
-                .plannedInputs(command.isPresent() ? DecisionInputs.NOTHING : inputs);
+        var next =
+                before.with().unanswered(timers).plannedInputs(command.isPresent() ? DecisionInputs.NOTHING : inputs);
         command.ifPresent(proposal -> {
             next.proposedFrom(Optional.of(cluster.ownership())).blockedUntil(step.now.plus(PROPOSAL_TIMEOUT));
             step.emit(new NodeEffect.Propose(proposal));
         });
         update(step, next.build());
-    }
-
-    /** A new leader starts the day again, which only keeps the previous owners for longer. */
-    private Optional<Expiry> nextExpiry() {
-        boolean needed = cluster.vipOwners().entrySet().stream()
-                .anyMatch(vip -> !vip.getValue().previousOwners().isEmpty()
-                        && VipOwner.previousOwnersSeeNewFlows(cluster.model(), vip.getKey()));
-        return needed
-                ? Optional.of(new Expiry(cluster.ownership().lastRevision(), step.now.plus(PREVIOUS_OWNERS_KEPT)))
-                : Optional.empty();
     }
 
     private DecisionInputs inputs() {
@@ -129,7 +111,7 @@ public final class VipFailover {
         return new DecisionInputs(inputs);
     }
 
-    private Optional<Command> planAssignment(long expired) {
+    private Optional<Command> planAssignment() {
         var plan = new VipPlan(cluster, candidates);
         SortedSet<NodeId> lost = new TreeSet<>();
         for (IpAddress vip : cluster.model().ownedVips().keySet()) {
@@ -139,13 +121,10 @@ public final class VipFailover {
                 reasons.add(reason.get());
                 owner.map(VipOwner::node).filter(node -> candidate(node).gone()).ifPresent(lost::add);
             }
-            owner.ifPresent(current -> current.previousOwners().stream()
-                    .filter(node -> candidate(node).gone())
-                    .forEach(lost::add));
         }
         SortedMap<IpAddress, NodeId> owners = new TreeMap<>(renewals);
         owners.putAll(plan.moves());
-        if (owners.isEmpty() && lost.isEmpty() && expired == 0) {
+        if (owners.isEmpty()) {
             return Optional.empty();
         }
         List<VipAssignment> assignments = owners.entrySet().stream()
@@ -158,14 +137,14 @@ public final class VipFailover {
                                 .map(VipOwner::revision)
                                 .orElse(0L))))
                 .toList();
-        String reason = reasons.isEmpty() ? "previous owners are lost or have expired" : String.join("; ", reasons);
+        String reason = String.join("; ", reasons);
         step.logEvent(
                 Severity.INFO,
                 "vips-proposed",
                 "VIP assignment proposed vips=%d reason=\"%s\"",
                 assignments.size(),
                 reason);
-        return Optional.of(new Command.AssignVips(assignments, lost, expired, reason, 0));
+        return Optional.of(new Command.AssignVips(assignments, lost, reason, 0));
     }
 
     /** Returns the reason why a VIP needs another owner; empty if it stays. */

@@ -66,15 +66,6 @@ public final class VipEvacuation {
         if (!stuck.isEmpty()) {
             warnings.add("no other node can take over VIP %s now; see 'lbctl vip list'".formatted(Vips.names(stuck)));
         }
-        List<IpAddress> sourceNat = Vips.involving(state.cluster(), node)
-                .filter(vip -> Vips.usesSourceNat(state.cluster(), vip))
-                .toList();
-        if (!sourceNat.isEmpty() && state.cluster().nodes().maintenance(node).isEmpty()) {
-            warnings.add(
-                    ("source NAT connections to VIP %s that node %s accepted end with it; 'lbctl node maintenance on'"
-                                    + " waits for a node's connections first")
-                            .formatted(Vips.names(sourceNat), node));
-        }
         return warnings;
     }
 

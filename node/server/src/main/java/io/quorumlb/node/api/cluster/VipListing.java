@@ -66,7 +66,7 @@ public final class VipListing {
                 .all().stream().map(health -> toWire(state.cluster(), health)).toList();
     }
 
-    /** Returns the VIPs that a node owns or has owned. */
+    /** Returns the VIPs that a node owns or owned last. */
     static List<Vip> involving(NodeState state, NodeId node, MonotonicTime now) {
         var health = new VipHealthEvaluator(state, now);
         return Vips.involving(state.cluster(), node)
@@ -85,11 +85,10 @@ public final class VipListing {
                             case UNVERIFIED, UNANSWERED -> VipState.VIP_STATE_UNANSWERED;
                             case WITHDRAWN -> VipState.VIP_STATE_WITHDRAWN;
                         })
-                .setReason(health.reason())
-                .setSourceNat(Vips.usesSourceNat(cluster, vip));
+                .setReason(health.reason());
         health.owner().ifPresent(owner -> {
             message.setOwner(owner.node().value()).setRevision(owner.revision());
-            owner.previousOwners().forEach(node -> message.addPreviousOwners(node.value()));
+            owner.previousOwner().ifPresent(node -> message.setPreviousOwner(node.value()));
         });
         cluster.model().listenersOn(vip).forEach(listener -> message.addListeners(listener.name()));
         health.conflicts().forEach(conflict -> message.addConflicts(conflict.describe()));

@@ -2,10 +2,8 @@ package io.quorumlb.node.api.cluster;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -17,17 +15,7 @@ final class VipMoveWarnings {
 
     /** Returns the warnings for moving VIPs to the given nodes. */
     static List<String> ofMoves(ClusterState cluster, SortedMap<IpAddress, NodeId> moves) {
-        List<String> warnings = new ArrayList<>(ofHandovers(cluster, moves.keySet().stream()));
-        moves.forEach((vip, to) -> cluster.ownership()
-                .owner(vip)
-                .map(VipOwner::previousOwners)
-                .filter(previous -> previous.size() == VipOwner.PREVIOUS_OWNERS_MAX
-                        && !previous.contains(to)
-                        && Vips.usesSourceNat(cluster, vip))
-                .ifPresent(previous -> warnings.add(
-                        "VIP %s keeps at most %d previous owners: its remaining source NAT connections on node %s break"
-                                .formatted(vip, VipOwner.PREVIOUS_OWNERS_MAX, previous.getLast()))));
-        return warnings;
+        return ofHandovers(cluster, moves.keySet().stream());
     }
 
     /** Returns the warnings for a node's maintenance, in which the leader moves its VIPs. */

@@ -6,7 +6,6 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.consensus.ownership.VipOwner;
-import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.Commands;
@@ -39,11 +38,11 @@ final class Vips {
         return vip;
     }
 
-    /** Returns the VIPs that a node owns or has owned. */
+    /** Returns the VIPs that a node owns or owned last. */
     static Stream<IpAddress> involving(ClusterState cluster, NodeId node) {
         return cluster.vipOwners().entrySet().stream()
                 .filter(entry -> entry.getValue().node().equals(node)
-                        || entry.getValue().previousOwners().contains(node))
+                        || entry.getValue().previousOwner().equals(Optional.of(node)))
                 .map(Map.Entry::getKey);
     }
 
@@ -57,11 +56,6 @@ final class Vips {
 
     static Optional<NodeId> owner(ClusterState cluster, IpAddress vip) {
         return cluster.ownership().owner(vip).map(VipOwner::node);
-    }
-
-    static boolean usesSourceNat(ClusterState cluster, IpAddress vip) {
-        return cluster.model().listenersOn(vip).stream()
-                .anyMatch(listener -> cluster.model().forwardingOf(listener.poolId()) == Forwarding.SOURCE_NAT);
     }
 
     static String names(Collection<IpAddress> vips) {

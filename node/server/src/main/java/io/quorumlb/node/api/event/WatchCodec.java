@@ -94,10 +94,8 @@ final class WatchCodec {
                         .setOwner(owner.value()));
             case ClusterChange.VipChanged(var vip, var ownership) -> {
                 var vipEvent = VipEvent.newBuilder().setAddress(vip.toString());
-                ownership.ifPresent(owner -> {
-                    vipEvent.setOwner(owner.node().value()).setRevision(owner.revision());
-                    owner.previousOwners().forEach(node -> vipEvent.addPreviousOwners(node.value()));
-                });
+                ownership.ifPresent(
+                        owner -> vipEvent.setOwner(owner.node().value()).setRevision(owner.revision()));
                 yield event.setVip(vipEvent);
             }
             case ClusterChange.SlotFunctionChanged(var function) ->

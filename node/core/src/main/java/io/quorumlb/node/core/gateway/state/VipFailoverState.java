@@ -18,7 +18,6 @@ import java.util.TreeMap;
  * @param unanswered the VIPs that their owner should answer for and does not
  * @param proposedFrom the ownership from which the last proposal was planned
  * @param blockedUntil the time after which another proposal may be planned from that same ownership
- * @param expiry the ownership revision whose previous owners expire next; empty if none do
  */
 @RecordBuilder
 public record VipFailoverState(
@@ -26,21 +25,16 @@ public record VipFailoverState(
         DecisionInputs plannedInputs,
         SortedMap<IpAddress, Unanswered> unanswered,
         Optional<Ownership> proposedFrom,
-        MonotonicTime blockedUntil,
-        Optional<Expiry> expiry)
+        MonotonicTime blockedUntil)
         implements VipFailoverStateBuilder.With {
     /** The time since which a VIP has been unanswered at one ownership revision. */
     public record Unanswered(long revision, MonotonicTime since) {}
-
-    /** The time at which the moves up to an ownership revision are a day old at least. */
-    public record Expiry(long revision, MonotonicTime at) {}
 
     public VipFailoverState {
         unanswered = Collections.unmodifiableSortedMap(unanswered);
     }
 
     public static VipFailoverState initial(MonotonicTime now) {
-        return new VipFailoverState(
-                now, DecisionInputs.NOTHING, new TreeMap<>(), Optional.empty(), now, Optional.empty());
+        return new VipFailoverState(now, DecisionInputs.NOTHING, new TreeMap<>(), Optional.empty(), now);
     }
 }

@@ -1,0 +1,170 @@
+package io.quorumlb.ovs.pipeline;
+
+import static io.quorumlb.ovs.pipeline.ConnectionState.FLAGS;
+import static io.quorumlb.ovs.pipeline.ConnectionState.LABEL;
+import static io.quorumlb.ovs.pipeline.ConnectionState.MEMBER;
+import static io.quorumlb.ovs.pipeline.ConnectionState.OPERATION;
+import static io.quorumlb.ovs.pipeline.ConnectionState.call;
+import static io.quorumlb.ovs.pipeline.Pipeline.goTo;
+import static io.quorumlb.ovs.pipeline.SourceNatFlows.COOKIE;
+import static io.quorumlb.ovs.pipeline.SourceNatState.COPIED;
+import static io.quorumlb.ovs.pipeline.SourceNatState.DERIVE;
+import static io.quorumlb.ovs.pipeline.SourceNatState.FOREIGN_SOURCE;
+import static io.quorumlb.ovs.pipeline.SourceNatState.PATH;
+import static io.quorumlb.ovs.pipeline.SourceNatState.REFRESH;
+
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.connection.ConnectionEntry;
+import io.quorumlb.ovs.connection.SourceAddressId;
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import java.util.List;
+
+/**
+ * Tables 93 to 98: rewrite a request from its entry in the connection table, because {@code ct(nat)} cannot take a port
+ * from a register. The same flows derive the entry's <em>reply entry</em>.
+ *
+ * <p>A reply entry is keyed from the member to the source address. Its label is the client's address, and its mark the
+ * client's port (bits 0-15) and the listener ID (16-31). It lives in the zone of the member-side NAT entries, so
+ * conntrack gives its source port to no new connection, also after a restart.
+ */
+final class SourceNatCopyFlows {
+    private static final Field SOURCE_ID = Field.REG5;
+
+    private final SwitchIntent intent;
+    private final FlowList flows;
+
+    SourceNatCopyFlows(SwitchIntent intent, FlowList flows) {
+        this.intent = intent;
+        this.flows = flows;
+    }
+
+    /** Returns the action that prepares {@link PipelineTable#COPY_SOURCE}. */
+    static Action loadSource() {
+        return new Action.Move(LABEL, ConnectionEntry.DETAIL_OFFSET, SOURCE_ID, 0, SourceAddressId.BITS);
+    }
+
+    /** Adds the flows for the given source NAT listeners, except those that name a member. */
+    void add(List<ServedListener> listeners) {
+        for (SegmentPort segment : intent.segments().values()) {
+            segment.sources().forEach(source -> addSource(source, PATH.off(FOREIGN_SOURCE)));
+            segment.peerSources().forEach(source -> addSource(source, PATH.on(FOREIGN_SOURCE)));
+        }
+        // The entry's source address, member or listener is gone.
+        for (PipelineTable table : List.of(PipelineTable.STORED_SOURCE, PipelineTable.STORED_MEMBER)) {
+            add(table, 10, Match.of(), new ActionList(call(PipelineTable.UNKNOWN_CONNECTION)));
+        }
+        flows.add(PipelineTable.COPY_DESTINATION, 10, Match.of(), COOKIE);
+        flows.add(PipelineTable.COPY_SOURCE, 10, Match.of(), COOKIE);
+        add(PipelineTable.COPY_TRANSLATED, 10, Match.of(), new ActionList(call(PipelineTable.TTL)));
+
+        ActionList forward = new ActionList(call(PipelineTable.COPY_DESTINATION));
+        add(PipelineTable.KNOWN_MEMBER, 140, PATH.on(COPIED).match(), forward);
+        for (IpFamily family : IpFamily.values()) {
+            // The replies may pass another node, and nothing else would keep the reply entry alive.
+            SourceNatState.midstream(family)
+                    .forEach(packets -> add(
+                            PipelineTable.KNOWN_MEMBER,
+                            150,
+                            PATH.on(COPIED).in(packets).with(Field.CT_MARK, 0, ConnectionState.CLOSED),
+                            new ActionList(forward.cloned(), PATH.on(REFRESH).set(), call(PipelineTable.REPLY_ENTRY))));
+            for (Protocol transport : Protocol.values()) {
+                addReplyEntry(family, transport);
+            }
+        }
+        addStore();
+        if (intent.replication().isPresent()) {
+            // The member-side NAT entry serves as the reply entry.
+            flows.add(
+                    PipelineTable.REPLY_ENTRY,
+                    200,
+                    PATH.on(SourceNatState.NATIVE).match(),
+                    COOKIE);
+            listeners.forEach(this::addHook);
+        }
+    }
+
+    private void addSource(IpAddress source, RegisterFlags origin) {
+        Match packets = Headers.ip(source.family());
+        flows.add(
+                PipelineTable.STORED_SOURCE,
+                100,
+                packets.with(Field.CT_LABEL, SourceNatRecordFlows.source(source), SourceNatRecordFlows.SOURCE),
+                COOKIE,
+                goTo(PipelineTable.STORED_MEMBER));
+        flows.add(
+                PipelineTable.COPY_SOURCE,
+                100,
+                packets.with(SOURCE_ID, SourceAddressId.of(source), SourceAddressId.MASK),
+                COOKIE,
+                new ActionList(Headers.setSource(source), origin.set()).apply(),
+                goTo(PipelineTable.COPY_TRANSLATED));
+    }
+
+    /** A member-side NAT entry is useless without its client side, so a peer's copy refreshes both. */
+    private void addHook(ServedListener listener) {
+        IpFamily family = listener.vip().family();
+        listener.traffic()
+                .transport()
+                .ifPresent(transport -> flows.add(
+                        PipelineTable.REPLY_ENTRY,
+                        100,
+                        Headers.transport(family, transport).with(Field.REG3, listener.id()),
+                        COOKIE,
+                        new ActionList(
+                                        new Action.Conntrack(
+                                                intent.zones().clientSide(), Action.Conntrack.NO_RECIRCULATION),
+                                        new Action.Push(Headers.source(family)),
+                                        new Action.Push(Headers.sourcePort(transport)),
+                                        PATH.on(DERIVE).set())
+                                .apply(),
+                        goTo(PipelineTable.COPY_DESTINATION)));
+    }
+
+    private void addReplyEntry(IpFamily family, Protocol transport) {
+        Match packets = Headers.transport(family, transport);
+        ActionList entry = new ActionList(SourceNatState.reverse(family, transport))
+                .then(
+                        new Action.Pop(MEMBER),
+                        new Action.Pop(LABEL),
+                        new Action.Move(Field.REG3, 0, MEMBER, Short.SIZE, Byte.SIZE),
+                        new Action.Move(
+                                Field.REG3, Byte.SIZE, FLAGS.register(), ConnectionEntry.MEMBER_BITS, Byte.SIZE),
+                        ConnectionState.selectZone(intent.zones().memberSide()));
+        flows.add(
+                PipelineTable.COPY_TRANSLATED,
+                110,
+                PATH.on(DERIVE | FOREIGN_SOURCE).off(REFRESH).in(packets),
+                COOKIE,
+                entry.apply(),
+                goTo(PipelineTable.COPY_RESERVATION));
+        add(
+                PipelineTable.COPY_TRANSLATED,
+                100,
+                PATH.on(DERIVE).in(packets),
+                entry.then(ConnectionState.lookUp(PipelineTable.COPY_RESERVATION)));
+    }
+
+    /** Only a NAT entry has the member's packets as its replies. It must never be overwritten. */
+    private void addStore() {
+        PipelineTable table = PipelineTable.COPY_RESERVATION;
+        flows.add(table, 200, SourceNatState.valid(Match.of(), SourceNatState.REPLY), COOKIE);
+        flows.add(table, 200, SourceNatState.invalid(Match.of()), COOKIE);
+        // The entry of an earlier connection from this source port may be closed.
+        ActionList store = new ActionList(new Action.ConntrackClear(), call(PipelineTable.STORE));
+        ActionList replace = new ActionList(ConnectionState.write(ConnectionState.REPLACE)).then(store.actions());
+        add(table, 130, PATH.on(REFRESH).match().with(Field.CT_MARK, 0), replace);
+        flows.add(table, 120, PATH.on(REFRESH).match(), COOKIE);
+        add(table, 110, OPERATION.on(ConnectionState.CLOSE).match(), store);
+        add(table, 100, Match.of(), replace);
+    }
+
+    private void add(PipelineTable table, int priority, Match match, ActionList actions) {
+        flows.add(table, priority, match, COOKIE, actions.apply());
+    }
+}
