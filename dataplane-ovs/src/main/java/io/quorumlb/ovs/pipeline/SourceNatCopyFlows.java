@@ -139,7 +139,9 @@ final class SourceNatCopyFlows {
         flows.add(
                 PipelineTable.COPY_TRANSLATED,
                 110,
-                PATH.on(DERIVE | FOREIGN_SOURCE).off(REFRESH).in(packets),
+                PATH.on(DERIVE | FOREIGN_SOURCE)
+                        .off(REFRESH)
+                        .in(OPERATION.off(ConnectionState.MARK).in(packets)),
                 COOKIE,
                 entry.apply(),
                 goTo(PipelineTable.COPY_RESERVATION));
@@ -161,6 +163,10 @@ final class SourceNatCopyFlows {
         add(table, 130, PATH.on(REFRESH).match().with(Field.CT_MARK, 0), replace);
         flows.add(table, 120, PATH.on(REFRESH).match(), COOKIE);
         add(table, 110, OPERATION.on(ConnectionState.CLOSE).match(), store);
+        // The source port of a restored closed entry may belong to a newer connection.
+        Match restoredClosed = OPERATION.on(ConnectionState.MARK).match();
+        add(table, 106, restoredClosed.with(Field.CT_MARK, 0), store);
+        flows.add(table, 105, restoredClosed, COOKIE);
         add(table, 100, Match.of(), replace);
     }
 

@@ -153,12 +153,7 @@ final class SourceNatLookupFlows {
             add(PipelineTable.UPKEEP, 200, marked(ending, 0, CLOSED), close, PipelineTable.DRAIN);
         }
         Match ip = Headers.ip(family);
-        add(
-                PipelineTable.UPKEEP,
-                100,
-                marked(ip, 0, CARRIED | CLOSED),
-                new ActionList(markCarried()),
-                PipelineTable.DRAIN);
+        add(PipelineTable.UPKEEP, 100, marked(ip, 0, CARRIED), new ActionList(markCarried()), PipelineTable.DRAIN);
         // The member takes new connections again.
         var uncount = new ActionList(SourceNatState.changeMark(TABLE_ZONE, 0, COUNTED));
         add(PipelineTable.DRAIN, 20, marked(ip, COUNTED, 0), uncount, PipelineTable.KNOWN_MEMBER);

@@ -158,8 +158,7 @@ final class SourceNatReplyFlows {
         add(
                 table,
                 210,
-                SourceNatState.marked(
-                        copied.in(Headers.ip(family)), 0, ConnectionState.CARRIED | ConnectionState.CLOSED),
+                SourceNatState.marked(copied.in(Headers.ip(family)), 0, ConnectionState.CARRIED),
                 copy.then(sendFirst, SourceNatLookupFlows.markCarried()),
                 flows);
         add(table, 200, copied.match(), copy.then(send), flows);

@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -176,6 +177,30 @@ public class SourceNatFailoverPacketsTest {
             net.node(1).ovs().appctl("dpctl/flush-conntrack", "zone=" + zone);
         }
         assertEquals(FlatHost.OK, open.echo(100));
+    }
+
+    @Test
+    void restoredClosedEntryCreatesAReplyEntryButReplacesNone() throws DatapathException {
+        serve(pool(1));
+        Connection open = connect(net.client(), 80);
+        ConnectionEntry entry = await(2, open.port(), found -> true);
+        IntFunction<ConnectionEntry> closed = clientPort -> new ConnectionEntry(
+                entry.protocol(),
+                entry.client(),
+                clientPort,
+                entry.vip(),
+                entry.vipPort(),
+                entry.mark() | ConnectionEntry.CLOSED,
+                entry.labelHigh(),
+                entry.labelLow());
+        net.node(2).ovs().appctl("dpctl/flush-conntrack");
+        steer(2, 2);
+        for (int clientPort : new int[] {open.port(), nextPort++}) {
+            table(2).restore(TrackingFixture.TAG, List.of(closed.apply(clientPort)));
+            await(2, clientPort, found -> true);
+            assertEquals(FlatHost.OK, open.serverSpeaks());
+        }
+        await(2, open.port(), found -> found.is(ConnectionEntry.CARRIED));
     }
 
     @Test

@@ -113,7 +113,10 @@ final class SimLan {
             if (!(node.ovs.trace(next, conntracks.apply(node.id)) instanceof Verdict.Sent sent)) {
                 return Optional.empty();
             }
-            Verdict.Departure departure = sent.departures().getLast();
+            Verdict.Departure departure = sent.departures().reversed().stream()
+                    .filter(last -> !last.packet().isCopy())
+                    .findFirst()
+                    .orElse(sent.first());
             Optional<SimNode> peer = nodeAt(departure.port(), departure.packet().destinationMac());
             if (peer.isEmpty()) {
                 return Optional.of(departure);
