@@ -33,6 +33,9 @@ final class OvsConnectionTable implements ConnectionTable {
     /** A pool whose first shard has at most this many clients is small enough for one dump. */
     private static final int SMALL_SHARD = 16;
 
+    /** Limits the copies to 5,000 per second, which take a seventh of a core at each receiver. No peer confirms them. */
+    private static final Duration SEND_INTERVAL = Duration.ofSeconds(BATCH_SIZE).dividedBy(5_000);
+
     private static final MacAddress NO_ADDRESS = new MacAddress(0);
     private static final List<Action> THROUGH_TABLES = List.of(new Action.Resubmit(0));
 
@@ -94,6 +97,7 @@ final class OvsConnectionTable implements ConnectionTable {
     public void receive(long tag, CopyKind kind, List<ConnectionEntry> entries) throws DatapathException {
         execute(
                 entries,
+                Duration.ZERO,
                 entry -> Stream.of(new OutgoingFrame(
                         new CopyFrame(tag, kind, entry).bytes(NO_ADDRESS, NO_ADDRESS), THROUGH_TABLES)));
     }
@@ -103,6 +107,7 @@ final class OvsConnectionTable implements ConnectionTable {
         if (!replication.receivers().isEmpty()) {
             execute(
                     entries,
+                    SEND_INTERVAL,
                     entry -> replication.receivers().stream()
                             .map(peer -> new OutgoingFrame(
                                     new CopyFrame(replication.tag(), kind, entry).bytes(peer.local(), peer.remote()),
@@ -119,6 +124,7 @@ final class OvsConnectionTable implements ConnectionTable {
         // The switch takes port 0 and the unspecified address for wildcards. Such an entry is left to its timeout.
         execute(
                 entries,
+                Duration.ZERO,
                 entry -> entry.clientPort() == 0 || entry.vipPort() == 0 || isUnspecified(entry.client())
                         ? Stream.empty()
                         : Stream.of(new PacketInResponse.FlushConnection(
@@ -135,7 +141,11 @@ final class OvsConnectionTable implements ConnectionTable {
         return Arrays.equals(bytes, new byte[bytes.length]);
     }
 
-    private void execute(List<ConnectionEntry> entries, Function<ConnectionEntry, Stream<PacketInResponse>> toRequests)
+    /** After each batch the switch rests for as long as it has worked, and until the interval has passed. */
+    private void execute(
+            List<ConnectionEntry> entries,
+            Duration interval,
+            Function<ConnectionEntry, Stream<PacketInResponse>> toRequests)
             throws DatapathException {
         for (int first = 0; first < entries.size(); first += BATCH_SIZE) {
             long start = System.nanoTime();
@@ -143,7 +153,8 @@ final class OvsConnectionTable implements ConnectionTable {
                     .flatMap(toRequests)
                     .toList());
             if (first + BATCH_SIZE < entries.size()) {
-                pause(Duration.ofNanos(System.nanoTime() - start));
+                long took = System.nanoTime() - start;
+                pause(Duration.ofNanos(Math.max(took, interval.toNanos() - took)));
             }
         }
     }

@@ -173,6 +173,22 @@ public class SweepPacketsTest {
     }
 
     @Test
+    void copiesAreSentNoFasterThanAPeerCanTakeThem() throws Exception {
+        var _ = serve(moving());
+        List<ConnectionEntry> sent =
+                IntStream.range(0, 5_100).mapToObj(this::copy).toList();
+        long start = System.nanoTime();
+        table(1).send(TrackingFixture.replication(1), CopyKind.CLOSE, sent);
+        assertTrue(System.nanoTime() - start >= Duration.ofSeconds(1).toNanos());
+        // The next test must not find the peer's receive buffer full.
+        await(() -> {
+            table(1).send(TrackingFixture.replication(1), CopyKind.RESTORE, List.of(copy(0)));
+            return entries(2).equals(Set.of(copy(0)));
+        });
+        assertEquals(Set.of(), entries(1));
+    }
+
+    @Test
     void entriesOutliveTheirHandoverOnlyUntilTheSweepDeletesThem() throws Exception {
         var _ = serve(moving());
         table(1).restore(TAG, List.of(copy(0), copy(2)));
