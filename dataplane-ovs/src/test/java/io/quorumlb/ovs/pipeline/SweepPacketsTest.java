@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline;
 
+import java.util.concurrent.locks.LockSupport;
 import static io.quorumlb.ovs.connection.ConnectionEntry.CARRIED;
 import static io.quorumlb.ovs.connection.ConnectionEntry.CLOSED;
 import static io.quorumlb.ovs.connection.ConnectionEntry.ESTABLISHED;
@@ -333,7 +334,7 @@ public class SweepPacketsTest {
                 + Duration.ofSeconds(20L * FlatNetwork.SLOWNESS).toNanos();
         while (!condition.call()) {
             assertTrue(System.nanoTime() < deadline, "timed out with " + stored(1) + " and " + stored(2));
-            Thread.sleep(50);
+            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
     }
 }
