@@ -24,11 +24,11 @@ final class ConntrackReader implements AutoCloseable {
     private record Session(UnixControl control, DatapathType datapath) {}
 
     private final OvsBridge bridge;
-    private final KernelZones kernel;
+    private final OvsDatapath.KernelZones kernel;
     private final ReentrantLock lock = new ReentrantLock(true);
     private volatile @Nullable Session session;
 
-    ConntrackReader(OvsBridge bridge, KernelZones kernel) {
+    ConntrackReader(OvsBridge bridge, OvsDatapath.KernelZones kernel) {
         this.kernel = kernel;
         this.bridge = bridge;
     }

@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.install;
 
 import io.quorumlb.linux.KernelConntrack;
+import io.quorumlb.linux.LinuxException;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Flow;
@@ -52,6 +53,13 @@ public final class OvsDatapath implements Datapath {
 
     /** The highest table that Open vSwitch lets a controller use. None of our flows leads to it. */
     private static final int SCRATCH_TABLE = 253;
+
+    /** Lists the kernel's conntrack entries in the network namespace of the switch. */
+    @FunctionalInterface
+    public interface KernelZones {
+        /** See {@link KernelConntrack#read}. */
+        List<KernelConntrack.Entry> read(int zone, int entriesMax) throws LinuxException;
+    }
 
     private final OvsBridge bridge;
     private final CookieOwner owner;

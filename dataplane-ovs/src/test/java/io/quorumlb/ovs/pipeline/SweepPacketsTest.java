@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.pipeline;
 
-import java.util.concurrent.locks.LockSupport;
 import static io.quorumlb.ovs.connection.ConnectionEntry.CARRIED;
 import static io.quorumlb.ovs.connection.ConnectionEntry.CLOSED;
 import static io.quorumlb.ovs.connection.ConnectionEntry.ESTABLISHED;
@@ -43,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
