@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * Groups the listeners that lead to the same ports of a member. The member's replies do not reveal which of them the
  * client used.
  */
-public final class SharedPorts {
+final class SharedPorts {
     private final int ownPort;
     private final boolean replicated;
     private final Map<Ports, List<ServedListener>> listeners = new HashMap<>();
@@ -51,7 +51,7 @@ public final class SharedPorts {
      * epoch. That is so while it shares a member port in a pool that has connections of it. An unused fallback pool does
      * not count.
      */
-    public static boolean alwaysTracked(SwitchIntent intent, ServedListener listener) {
+    static boolean alwaysTracked(SwitchIntent intent, ServedListener listener) {
         return intent.replication().isPresent()
                 && Stream.concat(
                                 Stream.of(SlotSets.poolOf(SlotSets.activeSet(intent, listener))),

@@ -15,6 +15,7 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -141,23 +142,19 @@ public final class SlotSets {
         return Match.of().with(Field.REG0, REJECT, REJECT);
     }
 
-    /** Gives the instructions of a slot's flow; none if the slot needs no flow. */
-    private interface SlotInstructions {
-        List<Instruction> of(int slot, int owner);
-    }
-
+    /** @param instructions gives the instructions for a slot and its owner; none if the slot needs no flow */
     private static void add(
             ServedPool pool,
             Cookie.Kind kind,
             int set,
             SlotTable table,
-            SlotInstructions instructions,
+            BiFunction<Integer, Integer, List<Instruction>> instructions,
             FlowList flows) {
         Match ofSet = Match.of().with(Field.REG0, set);
         int slots = Math.max(table.slots(), pool.hashedSlots());
         for (int slot = 0; slot < slots; slot++) {
             int owner = table.owner(slot % table.slots());
-            List<Instruction> ofSlot = instructions.of(slot, owner);
+            List<Instruction> ofSlot = instructions.apply(slot, owner);
             if (!ofSlot.isEmpty()) {
                 boolean inTable = slot < table.slots() && owner != SlotTable.NO_OWNER;
                 flows.addUnique(new Flow(
