@@ -148,14 +148,24 @@ final class HandoverUpdate {
         return old.vip().equals(now.vip()) && old.traffic().equals(now.traffic());
     }
 
-    /** Gives every pool of a group a handover if one of them has one. */
+    /** Gives every pool of a group a handover if one of them needs one, and ends them if none does. */
     private void completeGroups() {
         if (handovers.pools().isEmpty()) {
             return;
         }
         ClusterState state = current();
         for (HandoverGroup group : HandoverGroup.of(state, pools)) {
-            if (group.revision(state) > 0) {
+            boolean obsolete = group.pools().stream()
+                    .allMatch(pool -> state.handovers()
+                            .pools()
+                            .find(pool)
+                            .map(handover -> SlotHandovers.isObsolete(state, pool, handover))
+                            .orElse(true));
+            if (obsolete) {
+                group.pools()
+                        .forEach(pool -> handovers =
+                                handovers.withPools(handovers.pools().without(pool)));
+            } else {
                 group.pools().stream()
                         .filter(pool -> !state.handovers().pools().containsKey(pool))
                         .forEach(pool -> handovers = handovers.changed(pool, millis));

@@ -12,6 +12,7 @@ import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Protocol;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -78,7 +79,9 @@ final class SlotHandovers {
         Handovers changed = state.handovers().changed(poolId, millis(state, planned));
         PoolHandover present = changed.pools().find(poolId).orElseThrow();
         PoolHandover next = track(state, trial, planned, present);
-        return next.equals(present) ? state.handovers() : changed.withPool(poolId, next);
+        return next.previousOwners().equals(present.previousOwners())
+                ? state.handovers()
+                : changed.withPool(poolId, next);
     }
 
     /**
@@ -101,6 +104,17 @@ final class SlotHandovers {
             return member == NO_OWNER || owner == NO_OWNER || alive.contains(member) ? member : owner;
         });
         return next.equals(previous) ? handover : handover.withPreviousOwners(Optional.of(next));
+    }
+
+    /**
+     * Returns true if no connection can need a pool's handover any more, because all former owners have lost their
+     * connections. That is how the deadline of a drain ends it.
+     */
+    static boolean isObsolete(ClusterState state, int poolId, PoolHandover handover) {
+        return handover.deleted().isEmpty()
+                && Collections.disjoint(handover.formerOwners(), state.membersWithConnections(poolId))
+                && state.listenerOrder(poolId).stream()
+                        .noneMatch(state.handovers().listeners()::containsKey);
     }
 
     /** A pool that no listener reaches has no connections. */
@@ -140,19 +154,26 @@ final class SlotHandovers {
         SlotTable known =
                 handover.previousOwners().orElseGet(() -> SlotTable.of(poolId, SlotTable.SLOTS_MIN, _ -> NO_OWNER));
         int slots = Math.max(known.slots(), Math.max(from.slots(), to.slots()));
-        SortedSet<Integer> alive = mayTrack(before, commit) ? after.membersWithConnections(poolId) : new TreeSet<>();
+        SortedSet<Integer> alive = after.membersWithConnections(poolId);
+        boolean adds = mayTrack(before, commit);
+        SortedSet<Integer> formerOwners = new TreeSet<>(handover.formerOwners());
         int[] previous = new int[slots];
         List<Integer> added = new ArrayList<>();
         for (int slot = 0; slot < slots; slot++) {
             previous[slot] = known.owner(slot % known.slots());
             int owner = from.owner(slot % from.slots());
-            if (previous[slot] == NO_OWNER && owner != to.owner(slot % to.slots()) && alive.contains(owner)) {
-                previous[slot] = owner;
-                added.add(slot);
+            if (owner != to.owner(slot % to.slots()) && alive.contains(owner)) {
+                if (adds && previous[slot] == NO_OWNER) {
+                    previous[slot] = owner;
+                    added.add(slot);
+                }
+                if (previous[slot] != NO_OWNER) {
+                    formerOwners.add(owner);
+                }
             }
         }
         if (added.isEmpty() && (handover.previousOwners().isEmpty() || slots == known.slots())) {
-            return handover;
+            return handover.withFormerOwners(formerOwners);
         }
         SortedMap<Long, List<Integer>> learning = new TreeMap<>(handover.learning());
         learning.replaceAll((_, part) -> spread(part, known.slots(), slots));
@@ -162,6 +183,7 @@ final class SlotHandovers {
         return handover.with()
                 .previousOwners(Optional.of(SlotTable.of(poolId, slots, slot -> previous[slot])))
                 .learning(learning)
+                .formerOwners(formerOwners)
                 .build();
     }
 

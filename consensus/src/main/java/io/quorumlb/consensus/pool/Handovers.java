@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -60,7 +61,13 @@ public record Handovers(
                 .withPool(
                         poolId,
                         new PoolHandover(
-                                epoch, next.revision, millis, Optional.empty(), new TreeMap<>(), new TreeMap<>()));
+                                epoch,
+                                next.revision,
+                                millis,
+                                Optional.empty(),
+                                new TreeMap<>(),
+                                new TreeMap<>(),
+                                new TreeSet<>()));
     }
 
     /** Returns true for the epoch of a handover that begins after this state. Epochs wrap around. */

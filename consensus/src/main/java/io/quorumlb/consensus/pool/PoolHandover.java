@@ -7,7 +7,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * A pool's handover in the replicated connection table. It absorbs any number of changes.
@@ -19,6 +21,7 @@ import java.util.TreeMap;
  *     other slots. It has the largest slot count of the handover. Empty while no slot is tracked
  * @param learning the slots in which an unknown UDP flow counts as older, by the revision that began to track them
  * @param deleted the members that received traffic until they were deleted, by ID; they keep their connections
+ * @param formerOwners the members that may have connections in tracked slots that they no longer own
  */
 @RecordBuilder
 public record PoolHandover(
@@ -27,11 +30,13 @@ public record PoolHandover(
         long sinceMillis,
         Optional<SlotTable> previousOwners,
         SortedMap<Long, List<Integer>> learning,
-        SortedMap<Integer, TableMember> deleted)
+        SortedMap<Integer, TableMember> deleted,
+        SortedSet<Integer> formerOwners)
         implements PoolHandoverBuilder.With {
     public PoolHandover {
         learning = Collections.unmodifiableSortedMap(new TreeMap<>(learning));
         deleted = Collections.unmodifiableSortedMap(new TreeMap<>(deleted));
+        formerOwners = Collections.unmodifiableSortedSet(new TreeSet<>(formerOwners));
     }
 
     /** Returns the number of tracked slots, out of those of {@link #previousOwners}. */

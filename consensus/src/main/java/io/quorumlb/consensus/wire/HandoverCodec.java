@@ -101,7 +101,8 @@ final class HandoverCodec {
                 .setPoolId(poolId)
                 .setEpoch(handover.epoch())
                 .setRevision(handover.revision())
-                .setSinceMillis(handover.sinceMillis());
+                .setSinceMillis(handover.sinceMillis())
+                .addAllFormerOwners(handover.formerOwners());
         handover.previousOwners()
                 .ifPresent(table ->
                         IntStream.range(0, table.slots()).map(table::owner).forEach(message::addPreviousOwners));
@@ -128,7 +129,8 @@ final class HandoverCodec {
                         ? Optional.empty()
                         : Optional.of(SlotTable.of(message.getPoolId(), slots, message::getPreviousOwners)),
                 learning,
-                deleted);
+                deleted,
+                new TreeSet<>(message.getFormerOwnersList()));
     }
 
     private static SnapshotListenerHandover toWire(int listenerId, ListenerWayChange change) {

@@ -14,6 +14,7 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.pool.Handovers;
@@ -120,12 +121,33 @@ class SlotHandoversTest {
     @Test
     void lostPreviousOwnerIsReplacedAndItsSlotsStayTracked() {
         drain(1);
+        drain(2);
         long revision = cluster.handover(WEB).revision();
         web.apply(new Command.DeleteMember("web", "be1"));
-        assertEquals(Set.of(2, 3, 4), web.state.membersWithConnections(WEB));
-        assertEquals(web.current().build(), cluster.unknownConnections(WEB));
-        assertEquals(slotsOf(1), cluster.handover(WEB).trackedSlots());
+        assertEquals(
+                Set.of(2, 3, 4), cluster.unknownConnections(WEB).slotsByMember().keySet());
+        assertKeepsSlots(2);
+        assertEquals(slotsOf(1) + slotsOf(2), cluster.handover(WEB).trackedSlots());
         assertEquals(revision, cluster.handover(WEB).revision());
+    }
+
+    @Test
+    void deadlineOfTheOnlyDrainEndsTheHandover() {
+        web.apply(new Command.DrainMember("web", "be1", OptionalLong.of(60_000)));
+        web.commit();
+        web.apply(new Command.AdvanceClock(59_000));
+        assertTrue(web.state.isInHandover(WEB));
+        web.apply(new Command.AdvanceClock(60_000));
+        assertFalse(web.state.isInHandover(WEB));
+    }
+
+    @Test
+    void interimOwnersKeepTheHandoverOpenWithoutThePreviousOwner() {
+        drain(1);
+        web.apply(Command.setMemberAdmin("web", "be1", AdminState.ENABLED));
+        web.commit();
+        see(DOWN, 1);
+        assertEquals(slotsOf(1), cluster.handover(WEB).trackedSlots());
     }
 
     @Test
