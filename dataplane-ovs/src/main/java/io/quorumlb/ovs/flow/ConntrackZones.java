@@ -65,7 +65,7 @@ public sealed interface ConntrackZones {
 
     /** Returns the zones whose entries must last for the pools' idle timeouts. */
     default List<Integer> connections(DatapathType datapath) {
-        return Stream.concat(table(datapath).stream(), Stream.of(replies(), memberSide(), clientSide()))
+        return Stream.concat(table(datapath).stream(), Stream.of(replies(), established(), memberSide(), clientSide()))
                 .toList();
     }
 

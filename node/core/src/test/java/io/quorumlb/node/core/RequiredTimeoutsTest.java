@@ -38,4 +38,16 @@ class RequiredTimeoutsTest {
                 .state();
         assertEquals(new ConntrackTimeouts(Duration.ofHours(2), Duration.ofSeconds(330)), RequiredTimeouts.of(state));
     }
+
+    @Test
+    void sharedMemberPortKeepsClosedConnectionsDuringTimeWait() {
+        ClusterState state = StateMachine.apply(SimCluster.converged().log.state(), new Command.SetConnectionTag(7))
+                .state();
+        assertEquals(Duration.ZERO, RequiredTimeouts.of(state).closedTcp());
+
+        var second = TestObjects.listener(0, "second", IpAddress.parse("10.99.0.11"), Protocol.TCP, 80, 0);
+        state = StateMachine.apply(state, new Command.CreateListener("web", second))
+                .state();
+        assertEquals(65, RequiredTimeouts.of(state).userspacePolicy().get("tcp_close"));
+    }
 }

@@ -179,6 +179,20 @@ class TableCompletenessTest {
     }
 
     @Test
+    void rebootedNodeDelaysTheTransferWhileAPoolHasNoFlows() {
+        n3().ovs.flows.clear();
+        sim.restartControllers(N3);
+        n3().network.neighbours().keySet().forEach(link -> n3().neighbours(link, Map::clear));
+        n3().muted.add(NodeEffect.ResolveNeighbours.class);
+        sim.run(Duration.ofSeconds(3));
+        assertFalse(has(n3().ovs.flows.values(), Cookie.Kind.MARKER));
+        assertEquals(List.of(), pulls(N3));
+
+        // A pool that stays unserved does not block the transfer.
+        sim.until(() -> !pulls(N3).isEmpty(), LIMIT);
+    }
+
+    @Test
     void restartedControllerResumesAnUnfinishedTransfer() {
         n3().muted.add(NodeEffect.PullTable.class);
         restartSwitch(n3());

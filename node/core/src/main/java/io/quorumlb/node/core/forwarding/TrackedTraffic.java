@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.SharedMemberPorts;
 import io.quorumlb.net.Forwarding;
 import java.util.List;
 
@@ -31,27 +32,6 @@ public final class TrackedTraffic {
         return pool.forwarding() == Forwarding.SOURCE_NAT
                 || pool.affinityTimeout().isPresent()
                 || listeners.stream().anyMatch(listener -> listener.affinity() == Affinity.REMEMBERED)
-                || (pool.forwarding() == Forwarding.NAT && sharesMemberPort(model, pool, listeners));
-    }
-
-    private static boolean sharesMemberPort(Model model, Pool pool, List<Listener> listeners) {
-        return listeners.size() > 1
-                && model.membersOf(pool.id()).stream()
-                        .map(member -> member.key().port())
-                        .distinct()
-                        .anyMatch(port -> sharesMemberPort(listeners, port));
-    }
-
-    private static boolean sharesMemberPort(List<Listener> listeners, int port) {
-        List<Listener> withPorts = listeners.stream()
-                .filter(listener -> listener.traffic().transport().isPresent())
-                .toList();
-        return withPorts.stream()
-                        .map(listener -> List.of(
-                                listener.traffic().transport(),
-                                listener.traffic().repliesFrom(port)))
-                        .distinct()
-                        .count()
-                < withPorts.size();
+                || SharedMemberPorts.exist(model, pool);
     }
 }

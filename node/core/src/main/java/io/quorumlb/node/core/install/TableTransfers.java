@@ -23,7 +23,7 @@ import java.util.Optional;
  * reachable peers. One transfer runs at a time.
  */
 public final class TableTransfers {
-    /** A peer that has no segment in common with this node never sends it copies. */
+    /** A peer that has no segment in common with this node never sends it copies, and a pool may stay unserved. */
     private static final Duration IN_STEP_WAIT_MAX = Duration.ofSeconds(5);
 
     /** Only for a lost result: the shell ends a transfer that makes no progress. */
@@ -110,7 +110,9 @@ public final class TableTransfers {
 
     private static void proceed(StepContext step, TableGap gap, SwitchIntent verified) {
         var peers = new TablePeers(step);
-        if (!peers.areInStep() && step.now.since(gap.since()).compareTo(IN_STEP_WAIT_MAX) < 0) {
+        // The switch derives reply entries only for the pools whose flows it has.
+        boolean allPools = verified.pools().size() >= step.datapath.built().size();
+        if (!(allPools && peers.areInStep()) && step.now.since(gap.since()).compareTo(IN_STEP_WAIT_MAX) < 0) {
             return;
         }
         boolean tracked = step.datapath.table().tracked();

@@ -3,6 +3,7 @@ package io.quorumlb.node.core.query;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.SharedMemberPorts;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.connection.Sweep;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
@@ -15,6 +16,9 @@ import java.util.function.Function;
  * peer's copy can be one refresh period older than the last packet, so that period is added.
  */
 public final class RequiredTimeouts {
+    /** A member in TIME_WAIT can still reply on a shared port, for 60 s on Linux. Its timer may fire some seconds late. */
+    private static final Duration MEMBER_TIME_WAIT = Duration.ofSeconds(65);
+
     private RequiredTimeouts() {}
 
     /** Returns the timeouts; {@link ConntrackTimeouts#NONE} while the cluster has no connection table. */
@@ -30,7 +34,10 @@ public final class RequiredTimeouts {
                 longest(
                         state.model(),
                         Protocol.UDP,
-                        pool -> pool.udpIdleTimeout().plus(Sweep.UDP_REFRESH)));
+                        pool -> pool.udpIdleTimeout().plus(Sweep.UDP_REFRESH)),
+                state.model().pools().values().stream().anyMatch(pool -> SharedMemberPorts.exist(state.model(), pool))
+                        ? MEMBER_TIME_WAIT
+                        : Duration.ZERO);
     }
 
     /** Counts only the pools to which a listener can send the protocol. */
