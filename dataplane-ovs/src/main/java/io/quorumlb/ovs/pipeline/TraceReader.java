@@ -1,9 +1,9 @@
 package io.quorumlb.ovs.pipeline;
 
 import io.quorumlb.net.MacAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -33,8 +33,8 @@ public final class TraceReader {
     private static final int LISTENER = 3;
 
     /** The subroutines that write entries and send copies. Their outputs and registers are not the packet's. */
-    private static final Set<Integer> SIDE_EFFECTS =
-            Set.of(PipelineTable.WRITE.id(), PipelineTable.SEND_COPY.id(), PipelineTable.SUPERSEDE.id());
+    private static final List<Integer> SIDE_EFFECTS =
+            List.of(PipelineTable.WRITE.id(), PipelineTable.SEND_COPY.id(), PipelineTable.SUPERSEDE.id());
 
     private final SortedMap<Integer, Integer> registers = new TreeMap<>();
     private OptionalInt port = OptionalInt.empty();
