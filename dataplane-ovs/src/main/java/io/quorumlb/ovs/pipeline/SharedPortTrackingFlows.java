@@ -62,6 +62,15 @@ final class SharedPortTrackingFlows {
                     40,
                     SHARED.in(TcpFlags.plainAck(family)).with(Field.CT_MARK, 0, CLOSED),
                     ConnectionDecisionFlows.establish());
+            // A half-closed connection keeps its entry of an earlier epoch, which the sweep must still repeat.
+            decision.addPrevious(
+                    42,
+                    SHARED.in(TcpFlags.plainAck(family)).with(Field.CT_MARK, CLOSED, CLOSED | CARRIED),
+                    new Action.Conntrack(
+                            Action.Conntrack.ZONE_IN_REGISTER,
+                            Action.Conntrack.NO_RECIRCULATION,
+                            true,
+                            List.of(ConntrackFlows.mark(CARRIED))));
             addSynCopy(TcpFlags.syn(family), flows);
         }
     }

@@ -85,6 +85,7 @@ final class SourceNatCopyFlows {
                     200,
                     PATH.on(SourceNatState.NATIVE).match(),
                     COOKIE);
+            addAbandonedHandshake();
             listeners.forEach(this::addHook);
         }
     }
@@ -108,22 +109,47 @@ final class SourceNatCopyFlows {
 
     /** A member-side NAT entry is useless without its client side, so a peer's copy refreshes both. */
     private void addHook(ServedListener listener) {
-        IpFamily family = listener.vip().family();
-        listener.traffic()
-                .transport()
-                .ifPresent(transport -> flows.add(
-                        PipelineTable.REPLY_ENTRY,
-                        100,
-                        Headers.transport(family, transport).with(Field.REG3, listener.id()),
-                        COOKIE,
-                        new ActionList(
-                                        new Action.Conntrack(
-                                                intent.zones().clientSide(), Action.Conntrack.NO_RECIRCULATION),
-                                        new Action.Push(Headers.source(family)),
-                                        new Action.Push(Headers.sourcePort(transport)),
-                                        PATH.on(DERIVE).set())
-                                .apply(),
-                        goTo(PipelineTable.COPY_DESTINATION)));
+        listener.traffic().transport().ifPresent(transport -> {
+            Match packets =
+                    Headers.transport(listener.vip().family(), transport).with(Field.REG3, listener.id());
+            addHook(100, packets, listener, transport, Action.Conntrack.NO_RECIRCULATION);
+            if (transport == Protocol.TCP) {
+                Match opened = FLAGS.off(ConnectionState.REPEATED | ConnectionState.CLOSED)
+                        .in(PATH.off(REFRESH).in(packets));
+                addHook(110, opened, listener, transport, PipelineTable.REPLY_ENTRY.id());
+            }
+        });
+    }
+
+    private void addHook(int priority, Match match, ServedListener listener, Protocol transport, int afterLookup) {
+        flows.add(
+                PipelineTable.REPLY_ENTRY,
+                priority,
+                match,
+                COOKIE,
+                new ActionList(
+                                PATH.on(DERIVE).set(),
+                                new Action.Conntrack(intent.zones().clientSide(), afterLookup),
+                                new Action.Push(Headers.source(listener.vip().family())),
+                                new Action.Push(Headers.sourcePort(transport)))
+                        .apply(),
+                goTo(PipelineTable.COPY_DESTINATION));
+    }
+
+    /**
+     * A retransmitted SYN can complete its handshake at a peer. The translation that the first SYN left here must then
+     * yield to the peer's entry, or the client's next packet here would record it.
+     */
+    private void addAbandonedHandshake() {
+        for (IpFamily family : IpFamily.values()) {
+            add(
+                    PipelineTable.REPLY_ENTRY,
+                    190,
+                    SourceNatState.marked(PATH.on(DERIVE).in(Headers.ip(family)), SourceNatState.UNRECORDED, 0),
+                    new ActionList(
+                            SourceNatState.changeMark(intent.zones().clientSide(), 0, SourceNatState.UNRECORDED)));
+        }
+        flows.add(PipelineTable.REPLY_ENTRY, 180, PATH.on(DERIVE).match(), COOKIE);
     }
 
     private void addReplyEntry(IpFamily family, Protocol transport) {
@@ -141,7 +167,7 @@ final class SourceNatCopyFlows {
                 110,
                 PATH.on(DERIVE | FOREIGN_SOURCE)
                         .off(REFRESH)
-                        .in(OPERATION.off(ConnectionState.MARK).in(packets)),
+                        .in(FLAGS.off(ConnectionState.REPEATED).in(packets)),
                 COOKIE,
                 entry.apply(),
                 goTo(PipelineTable.COPY_RESERVATION));
