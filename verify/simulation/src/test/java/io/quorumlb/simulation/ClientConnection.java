@@ -12,6 +12,8 @@ import io.quorumlb.simulated.ovs.Verdict;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * The packets of one TCP connection or UDP flow. It sends them through the switches and tells whether both ends would
@@ -63,6 +65,7 @@ final class ClientConnection {
     private final Exclusions exclusions;
     private final Deque<Sent> recent = new ArrayDeque<>();
     private Optional<Socket> socket = Optional.empty();
+    private final SortedSet<NodeId> passed = new TreeSet<>();
     private boolean passedCutOffNode;
 
     ClientConnection(World world, Exclusions exclusions, Tuple tuple) {
@@ -78,6 +81,12 @@ final class ClientConnection {
 
     boolean passedCutOffNode() {
         return passedCutOffNode;
+    }
+
+    /** Returns true if a node may keep NAT entries of this connection that have seen only a part of its end. */
+    boolean leavesStaleTranslation() {
+        return passed.size() > 1
+                && socket.filter(it -> !it.peer.equals(tuple.client)).isPresent();
     }
 
     /** Returns the node that received the last packet. */
@@ -142,7 +151,10 @@ final class ClientConnection {
     }
 
     private Verdict carry(SimNode node, Packet packet) {
-        return world.lan.carry(node, packet, passed -> passedCutOffNode |= exclusions.isCutOff(passed));
+        return world.lan.carry(node, packet, next -> {
+            passed.add(next.id);
+            passedCutOffNode |= exclusions.isCutOff(next);
+        });
     }
 
     private static Fate undelivered(SimNode node, Verdict verdict) {

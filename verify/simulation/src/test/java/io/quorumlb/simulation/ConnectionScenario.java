@@ -6,13 +6,14 @@ import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.consensus.pool.Handovers;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -130,25 +131,41 @@ final class ConnectionScenario {
         return commands;
     }
 
-    /** Runs the world without traffic until no handover and no entry is left. */
-    void requireCleanUp() {
+    /** Returns the command that moves every slot of the first pool. */
+    Command drainAll() {
+        Model model = world.checks.canon.latest().model();
+        return PlannedChanges.setAll(model, model.pool(SimTopology.POOL).orElseThrow(), AdminState.DRAINED);
+    }
+
+    /** Runs the world without traffic until no handover is left. */
+    void requireHandoversEnd() {
+        await(() -> Optional.of(world.checks.canon.latest().handovers())
+                .filter(handovers ->
+                        !handovers.pools().isEmpty() || !handovers.listeners().isEmpty())
+                .map(handovers -> "handovers are still open: " + handovers));
+    }
+
+    /** Runs the world without traffic until no entry is left. */
+    void requireEmptyTables() {
+        await(this::remainingEntry);
+    }
+
+    private void await(Supplier<Optional<String>> obstacle) {
         long end = world.now() + CLEAN_UP_MAX.toNanos();
-        for (Optional<String> left = leftOver(); left.isPresent(); left = leftOver()) {
+        for (Optional<String> left = obstacle.get(); left.isPresent(); left = obstacle.get()) {
             if (world.now() > end) {
                 throw new InvariantViolation(
                         Invariant.HANDOVERS_END,
-                        "%d s after the last packet %s".formatted(CLEAN_UP_MAX.toSeconds(), left.get()));
+                        "after %d s without traffic %s".formatted(CLEAN_UP_MAX.toSeconds(), left.get()));
             }
             world.run(Duration.ofSeconds(1));
         }
     }
 
-    private Optional<String> leftOver() {
-        Handovers handovers = world.checks.canon.latest().handovers();
-        if (!handovers.pools().isEmpty() || !handovers.listeners().isEmpty()) {
-            return Optional.of("handovers are still open: " + handovers);
-        }
+    private Optional<String> remainingEntry() {
+        // Source NAT keeps the entry of a vanished client for an hour beyond the idle timeout.
         return world.nodes().stream()
+                .filter(_ -> world.settings.network().modes().getFirst() != Forwarding.SOURCE_NAT)
                 .flatMap(
                         node -> node.ovs.entries().stream().map(entry -> "%s still holds %s".formatted(node.id, entry)))
                 .findFirst();

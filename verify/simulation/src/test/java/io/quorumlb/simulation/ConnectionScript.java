@@ -9,6 +9,7 @@ import io.quorumlb.simulation.ClientConnection.Fate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Plays one connection from its SYN to its end, and checks {@link Invariant#ESTABLISHED_CONNECTIONS_SURVIVE} for it. */
 final class ConnectionScript {
@@ -40,6 +41,7 @@ final class ConnectionScript {
     private boolean exceededIdleTimeout;
     private boolean outlivedItsSlot;
     private int drops;
+    private boolean finishing;
     private boolean over;
 
     ConnectionScript(
@@ -159,28 +161,33 @@ final class ConnectionScript {
 
     /** Ends the connection in one of the usual ways. Its last packets are checked too, but not retransmitted. */
     private void close() {
+        finishing = true;
         int ending = habit == Habit.DATAGRAMS ? 0 : dice.below(10);
-        Fate last = switch (ending) {
+        switch (ending) {
             // The client vanishes.
-            case 0 -> new Fate.Delivered();
-            case 1 -> request(RST | ACK);
-            case 2 -> connection.reply(RST | ACK);
+            case 0 -> endIntact();
+            case 1 -> closeWith(List.of(() -> request(RST | ACK)));
+            case 2 -> closeWith(List.of(() -> connection.reply(RST | ACK)));
             case 3, 4, 5 ->
-                connection.reply(FIN | ACK) instanceof Fate.Delivered ? closeByClient() : new Fate.Dropped();
-            default -> {
-                Fate fate = closeByClient();
-                yield fate instanceof Fate.Delivered && connection.reply(FIN | ACK) instanceof Fate.Delivered
-                        ? request(ACK)
-                        : fate;
-            }
-        };
-        if (last instanceof Fate.Misdelivered(String how)) {
-            broken(how);
-            return;
+                closeWith(List.of(() -> connection.reply(FIN | ACK), this::closeByClient, () -> connection.reply(ACK)));
+            default -> closeWith(List.of(this::closeByClient, () -> connection.reply(FIN | ACK), () -> request(ACK)));
         }
-        endIntact();
-        if (ending != 0) {
-            traffic.onPortFree(connection.tuple);
+    }
+
+    private void closeWith(List<Supplier<Fate>> packets) {
+        Fate fate = packets.getFirst().get();
+        if (fate instanceof Fate.Misdelivered(String how)) {
+            broken(how);
+        } else if (!(fate instanceof Fate.Delivered)) {
+            endIntact();
+        } else if (packets.size() > 1) {
+            world.scheduler.after(MEMBER_DELAY, () -> closeWith(packets.subList(1, packets.size())));
+        } else {
+            endIntact();
+            // A documented limitation of source NAT: the next connection would inherit the short timeout.
+            if (!connection.leavesStaleTranslation()) {
+                traffic.onPortFree(connection.tuple);
+            }
         }
     }
 
@@ -190,19 +197,42 @@ final class ConnectionScript {
 
     /** Requires a round trip through every node that attracts the VIP, and closes. The cluster must have converged. */
     void finish() {
+        if (finishing) {
+            return;
+        }
         if (over || world.now() < establishedAt) {
             end(ConnectionTraffic.NOT_ESTABLISHED);
             return;
         }
-        for (SimNode node : new SimRoutes(world).towards(connection.tuple.vip())) {
-            Fate fate = request(node, ACK);
-            fate = fate instanceof Fate.Delivered ? connection.reply(ACK) : fate;
-            if (!(fate instanceof Fate.Delivered)) {
-                broken("in a converged cluster: " + fate);
-                return;
-            }
+        finishing = true;
+        drops = 0;
+        finishThrough(new SimRoutes(world).towards(connection.tuple.vip()));
+    }
+
+    private void finishThrough(List<SimNode> nodes) {
+        if (nodes.isEmpty()) {
+            close();
+            return;
         }
-        close();
+        Fate fate = request(nodes.getFirst(), ACK);
+        fate = fate instanceof Fate.Delivered ? connection.reply(ACK) : fate;
+        if (fate instanceof Fate.Delivered) {
+            finishThrough(nodes.subList(1, nodes.size()));
+        } else if (fate instanceof Fate.Misdelivered
+                || ++drops >= DROPS_MAX
+                || exclusion().isPresent()) {
+            broken("in a converged cluster: " + fate);
+        } else {
+            world.scheduler.after(RETRANSMISSION, () -> finishThrough(nodes));
+        }
+    }
+
+    ClientConnection.Tuple tuple() {
+        return connection.tuple;
+    }
+
+    boolean isOver() {
+        return over;
     }
 
     private Optional<Exclusions.Reason> exclusion() {
@@ -257,7 +287,7 @@ final class ConnectionScript {
 
     private void after(Duration delay, Runnable step) {
         world.scheduler.after(delay, () -> {
-            if (!over) {
+            if (!over && !finishing) {
                 step.run();
             }
         });

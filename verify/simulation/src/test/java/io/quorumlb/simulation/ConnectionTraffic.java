@@ -84,6 +84,10 @@ final class ConnectionTraffic {
         Habit habit = tuple.protocol() == Protocol.UDP ? Habit.DATAGRAMS : dice.pick(TCP_HABITS);
         Duration longest = world.settings.faults().multipliedBy(habit == Habit.IDLE ? 2 : 1);
         Duration lifetime = habit == Habit.SHORT ? dice.millis(0, 1_500) : dice.between(Duration.ofSeconds(2), longest);
+        open(tuple, habit, lifetime);
+    }
+
+    private void open(ClientConnection.Tuple tuple, Habit habit, Duration lifetime) {
         var script = new ConnectionScript(world, this, tuple, habit, lifetime, dice.fork("script " + scripts.size()));
         scripts.add(script);
         script.open();
@@ -102,10 +106,23 @@ final class ConnectionTraffic {
         }
     }
 
+    /** Opens a busy connection to the first VIP from each port that an earlier TCP connection has used for it. */
+    void reuseAllPorts() {
+        scripts.stream()
+                .map(ConnectionScript::tuple)
+                .filter(tuple -> tuple.protocol() == Protocol.TCP && tuple.vip().equals(world.topology.vip()))
+                .distinct()
+                .toList()
+                .forEach(tuple -> open(tuple, Habit.BUSY, Duration.ofMinutes(1)));
+    }
+
     /** Checks and closes the remaining connections. The cluster must have converged. */
     void finish() {
         opening = false;
         scripts.forEach(ConnectionScript::finish);
+        while (!scripts.stream().allMatch(ConnectionScript::isOver)) {
+            world.run(Duration.ofSeconds(1));
+        }
     }
 
     /** Returns the shortest idle timeout that any pool has for the protocol. */

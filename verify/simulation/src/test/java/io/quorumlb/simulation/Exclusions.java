@@ -110,13 +110,7 @@ final class Exclusions {
             } else if (!within(new Condition.WithoutLog(node.id), CATCH_UP)) {
                 withoutLogSince.remove(node.id);
             }
-            note(
-                    new Condition.WithoutCopies(node.id),
-                    node.ovs.isAltered()
-                            || (cutOff.contains(node.id)
-                                    && world.nodes().stream()
-                                            .anyMatch(other -> !world.lan.connected(node.id, other.id)
-                                                    || !world.lan.connected(other.id, node.id))));
+            note(new Condition.WithoutCopies(node.id), node.ovs.isAltered() || isDisconnected(node));
         }
         note(
                 Condition.Cluster.SECOND_FAILURE,
@@ -127,6 +121,13 @@ final class Exclusions {
         for (int host = 1; host <= WorldSettings.HOSTS_MAX; host++) {
             sampleHost(host);
         }
+    }
+
+    private boolean isDisconnected(SimNode node) {
+        return world.nodes().stream()
+                        .anyMatch(other ->
+                                !world.lan.connected(node.id, other.id) || !world.lan.connected(other.id, node.id))
+                && world.logLinks.troubledNodes(world.nodes()).contains(node.id);
     }
 
     private void sampleHost(int host) {
@@ -223,7 +224,8 @@ final class Exclusions {
     boolean isCutOff(SimNode node) {
         Long begun = withoutLogSince.get(node.id);
         return (begun != null && since(Condition.Cluster.CHANGE, begun - INSTALLATION.toNanos()))
-                || within(new Condition.WithoutCopies(node.id), CATCH_UP);
+                || within(new Condition.WithoutCopies(node.id), CATCH_UP)
+                || isDisconnected(node);
     }
 
     /** Brings the samples up to date, for a verdict on a connection that has just broken. */

@@ -89,6 +89,10 @@ final class PlannedChanges {
     /** Empties a pool, so that its listeners fall back, or fills it again. */
     private Command drainOrEnableAll(Model model, Pool pool) {
         AdminState admin = world.checks.canon.latest().empty(pool.id()) ? AdminState.ENABLED : AdminState.DRAINED;
+        return setAll(model, pool, admin);
+    }
+
+    static Command setAll(Model model, Pool pool, AdminState admin) {
         return new Command.Batch(model.presentMembersOf(pool.id()).stream()
                 .<Command.Edit>map(member -> Command.setMemberAdmin(pool.name(), member.name(), admin))
                 .toList());

@@ -8,11 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the simulation itself: each planted bug is detected within 500 seeds, by the invariant that it breaks. */
@@ -62,7 +65,6 @@ class PlantedBugsTest {
                         EnumSet.of(Invariant.VIPS_FOLLOW_THE_LOG, Invariant.GATEWAYS_FOLLOW_THE_LOG)),
                 Arguments.of(PlantedBug.CONNECTIONS_GO_WITH_SLOTS, 3, EnumSet.of(Invariant.OLDER_CONNECTIONS_STAY)),
                 Arguments.of(PlantedBug.FAILED_CHECK_IS_DEATH, 1, EnumSet.of(Invariant.RELEASED_ONLY_WHEN_UNREACHABLE)),
-                Arguments.of(PlantedBug.IGNORES_RETENTION, 6, EnumSet.of(Invariant.OLDER_CONNECTIONS_STAY)),
                 Arguments.of(PlantedBug.UNKNOWN_IS_DONE, 12, EnumSet.of(Invariant.ACKNOWLEDGED_WRITE_SURVIVES)),
                 Arguments.of(PlantedBug.FORGETS_REQUESTS, 1, EnumSet.of(Invariant.WRITE_APPLIED_ONCE)),
                 Arguments.of(
@@ -87,9 +89,35 @@ class PlantedBugsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("faults")
     void isFound(PlantedBug planted, long from, Set<Invariant> by) {
-        List<Simulation.Result> results = new ArrayList<>(search(planted, from, 1, by));
-        if (results.stream().noneMatch(result -> breaks(result, by))) {
-            results.addAll(search(planted, from + 1, SEEDS_MAX - 1, by));
+        requireFound(seed -> WorldSettings.drawn(seed, 3), planted, from, by);
+    }
+
+    /** The bugs of the connection table, each with the seed that last found it. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "CONNECTIONS_GO_WITH_SLOTS, 28",
+        "IGNORES_RETENTION, 28",
+        "DROPS_COPIES, 28",
+        "SKIPS_TABLE_TRANSFER, 28",
+        "ENDS_HANDOVERS_BY_TIMER, 28",
+        "OVERWRITES_PREVIOUS_OWNERS, 18",
+        "NEVER_SWEEPS, 18",
+        "IGNORES_EPOCHS, 12"
+    })
+    void breaksAConnection(PlantedBug planted, long from) {
+        requireFound(
+                seed -> WorldSettings.withConnections(seed, 3),
+                planted,
+                from,
+                EnumSet.of(Invariant.ESTABLISHED_CONNECTIONS_SURVIVE));
+    }
+
+    private static void requireFound(
+            LongFunction<WorldSettings> worlds, PlantedBug planted, long from, Set<Invariant> by) {
+        Predicate<Simulation.Result> enough = result -> breaks(result, by);
+        List<Simulation.Result> results = new ArrayList<>(SeedRunner.run(from, 1, worlds, planted, _ -> {}, enough));
+        if (results.stream().noneMatch(enough)) {
+            results.addAll(SeedRunner.run(from + 1, SEEDS_MAX - 1, worlds, planted, _ -> {}, enough));
         }
         Optional<Simulation.Result> found =
                 results.stream().filter(result -> breaks(result, by)).findFirst();
@@ -110,11 +138,6 @@ class PlantedBugsTest {
                 planted,
                 found.get().violation().orElseThrow().invariant(),
                 found.get().settings().seed());
-    }
-
-    private static List<Simulation.Result> search(PlantedBug planted, long from, int count, Set<Invariant> by) {
-        return SeedRunner.run(
-                from, count, seed -> WorldSettings.drawn(seed, 3), planted, _ -> {}, result -> breaks(result, by));
     }
 
     private static boolean breaks(Simulation.Result result, Set<Invariant> invariants) {

@@ -147,7 +147,16 @@ final class Simulation {
         configureAndConverge(scenario.restoreListener());
         traffic.finish();
         configureAndConverge(scenario.quiesce());
-        scenario.requireCleanUp();
+        scenario.requireHandoversEnd();
+        if (world.settings.seed() % 3 == 0) {
+            // The next handover must ignore the entries that the first one has left for the same ports.
+            traffic.reuseAllPorts();
+            world.run(LAST_WRITES);
+            configureAndConverge(List.of(scenario.drainAll()));
+            traffic.finish();
+            scenario.requireHandoversEnd();
+        }
+        scenario.requireEmptyTables();
     }
 
     private void configureAndConverge(List<Command> commands) {
