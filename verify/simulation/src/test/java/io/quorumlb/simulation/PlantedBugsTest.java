@@ -63,9 +63,9 @@ class PlantedBugsTest {
                         PlantedBug.TAKES_VIPS_WITHOUT_QUORUM,
                         6,
                         EnumSet.of(Invariant.VIPS_FOLLOW_THE_LOG, Invariant.GATEWAYS_FOLLOW_THE_LOG)),
-                Arguments.of(PlantedBug.CONNECTIONS_GO_WITH_SLOTS, 3, EnumSet.of(Invariant.OLDER_CONNECTIONS_STAY)),
-                Arguments.of(PlantedBug.FAILED_CHECK_IS_DEATH, 1, EnumSet.of(Invariant.RELEASED_ONLY_WHEN_UNREACHABLE)),
-                Arguments.of(PlantedBug.UNKNOWN_IS_DONE, 12, EnumSet.of(Invariant.ACKNOWLEDGED_WRITE_SURVIVES)),
+                Arguments.of(PlantedBug.CONNECTIONS_GO_WITH_SLOTS, 10, EnumSet.of(Invariant.OLDER_CONNECTIONS_STAY)),
+                Arguments.of(PlantedBug.FAILED_CHECK_IS_DEATH, 19, EnumSet.of(Invariant.RELEASED_ONLY_WHEN_UNREACHABLE)),
+                Arguments.of(PlantedBug.UNKNOWN_IS_DONE, 19, EnumSet.of(Invariant.ACKNOWLEDGED_WRITE_SURVIVES)),
                 Arguments.of(PlantedBug.FORGETS_REQUESTS, 1, EnumSet.of(Invariant.WRITE_APPLIED_ONCE)),
                 Arguments.of(
                         PlantedBug.OLD_VERSIONS_PASS_FOR_NEW, 1, EnumSet.of(Invariant.ENTRIES_WITHIN_FEATURE_LEVEL)),
