@@ -62,10 +62,10 @@ final class SharedPortTrackingFlows {
                     40,
                     SHARED.in(TcpFlags.plainAck(family)).with(Field.CT_MARK, 0, CLOSED),
                     ConnectionDecisionFlows.establish());
-            // A half-closed connection keeps its entry of an earlier epoch, which the sweep must still repeat.
+            // A half-closed connection keeps its entry of an earlier epoch, which stays closed and must be repeated.
             decision.addPrevious(
                     42,
-                    SHARED.in(TcpFlags.plainAck(family)).with(Field.CT_MARK, CLOSED, CLOSED | CARRIED),
+                    SHARED.in(TcpFlags.plainAck(family)).with(Field.CT_MARK, CLOSED, CLOSED),
                     new Action.Conntrack(
                             Action.Conntrack.ZONE_IN_REGISTER,
                             Action.Conntrack.NO_RECIRCULATION,

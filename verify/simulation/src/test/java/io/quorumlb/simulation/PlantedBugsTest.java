@@ -64,7 +64,8 @@ class PlantedBugsTest {
                         6,
                         EnumSet.of(Invariant.VIPS_FOLLOW_THE_LOG, Invariant.GATEWAYS_FOLLOW_THE_LOG)),
                 Arguments.of(PlantedBug.CONNECTIONS_GO_WITH_SLOTS, 10, EnumSet.of(Invariant.OLDER_CONNECTIONS_STAY)),
-                Arguments.of(PlantedBug.FAILED_CHECK_IS_DEATH, 19, EnumSet.of(Invariant.RELEASED_ONLY_WHEN_UNREACHABLE)),
+                Arguments.of(
+                        PlantedBug.FAILED_CHECK_IS_DEATH, 19, EnumSet.of(Invariant.RELEASED_ONLY_WHEN_UNREACHABLE)),
                 Arguments.of(PlantedBug.UNKNOWN_IS_DONE, 19, EnumSet.of(Invariant.ACKNOWLEDGED_WRITE_SURVIVES)),
                 Arguments.of(PlantedBug.FORGETS_REQUESTS, 1, EnumSet.of(Invariant.WRITE_APPLIED_ONCE)),
                 Arguments.of(

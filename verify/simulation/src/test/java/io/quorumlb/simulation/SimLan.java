@@ -170,7 +170,14 @@ final class SimLan {
 
     /** Delivers the copy of a connection to the switch with its destination address, unless the link is cut. */
     void sendCopy(SimNode from, Verdict.Departure copy) {
-        world.note(from, () -> "sends a copy of kind %d for %s:%d to %s".formatted(copy.packet().get(Field.NSH_SI), copy.packet().source(), copy.packet().sourcePort(), copy.packet().destinationMac()));
+        world.note(
+                from,
+                () -> "sends a copy of kind %d for %s:%d to %s"
+                        .formatted(
+                                copy.packet().get(Field.NSH_SI),
+                                copy.packet().source(),
+                                copy.packet().sourcePort(),
+                                copy.packet().destinationMac()));
         nodeAt(copy.port(), copy.packet().destinationMac())
                 .filter(to -> connected(from.id, to.id) && world.mischief.delivers(copy.packet()))
                 .ifPresent(to -> world.scheduler.after(COPY_DELAY, () -> to.ovs.receiveCopy(arriving(copy))));
