@@ -66,6 +66,7 @@ final class ClientConnection {
     private final Deque<Sent> recent = new ArrayDeque<>();
     private Optional<Socket> socket = Optional.empty();
     private final SortedSet<NodeId> passed = new TreeSet<>();
+    private Optional<SimNode> synNode = Optional.empty();
     private boolean passedCutOffNode;
 
     ClientConnection(World world, Exclusions exclusions, Tuple tuple) {
@@ -85,8 +86,16 @@ final class ClientConnection {
 
     /** Returns true if a node may keep NAT entries of this connection that have seen only a part of its end. */
     boolean leavesStaleTranslation() {
-        return passed.size() > 1
-                && socket.filter(it -> !it.peer.equals(tuple.client)).isPresent();
+        return passed.size() > 1 && hasSourceNat();
+    }
+
+    /** Returns true if the last packet reached another node than the one that translated the SYN's source. */
+    boolean hasLeftItsHandshake() {
+        return hasSourceNat() && !lastNode().equals(synNode);
+    }
+
+    private boolean hasSourceNat() {
+        return socket.filter(it -> !it.peer.equals(tuple.client)).isPresent();
     }
 
     /** Returns the node that received the last packet. */
@@ -101,6 +110,7 @@ final class ClientConnection {
         Optional<Socket> reached = socketOf(packet, verdict);
         if (flags == SYN || socket.isEmpty()) {
             socket = reached.or(() -> socket);
+            synNode = Optional.of(node);
         }
         Fate fate;
         if (reached.isPresent()) {

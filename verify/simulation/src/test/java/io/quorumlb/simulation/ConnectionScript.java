@@ -90,7 +90,8 @@ final class ConnectionScript {
     }
 
     private void completeHandshake() {
-        if (!(request(ACK) instanceof Fate.Delivered)) {
+        // A source NAT handshake that changes nodes is a documented limitation, even if its ACK arrives by chance.
+        if (!(request(ACK) instanceof Fate.Delivered) || connection.hasLeftItsHandshake()) {
             end(ConnectionTraffic.NOT_ESTABLISHED);
             return;
         }
