@@ -66,7 +66,8 @@ def measure(balancer: Balancer, event: Event | None, drain: Callable[[str], None
             time.sleep(COPY_SECONDS)
             absence.close()
             with event(balancer, owner) if event else taken_over(balancer, owner):
-                return older() + newer()
+                broken = older() + newer()
+    return broken
 
 
 @contextlib.contextmanager

@@ -21,8 +21,7 @@ function row({ node, reachable, heard, ageMillis, report, maintenance }, pools) 
     return { name: node, role: '', reachable: lastSeen, announced: 'unknown', verified: 'unknown', healthy: Boolean(maintenance), reasons: notes };
   }
   const unverified = pools.filter((pool) => !report.pools.some((of) => of.poolId === pool.id && isVerified(of, pool)));
-  const table = report.datapath?.connectionTable;
-  const gaps = table?.reason ? [`connection table ${enumLabel(table.state, 'CONNECTION_TABLE_STATE_')} because ${table.reason}`] : [];
+  const gaps = tableGaps(report);
   return {
     name: node,
     role: enumLabel(report.role, 'RAFT_ROLE_'),
@@ -38,6 +37,12 @@ function row({ node, reachable, heard, ageMillis, report, maintenance }, pools) 
       ...report.problems,
     ],
   };
+}
+
+/** @param {Api.NodeStatus['report']} report */
+function tableGaps(report) {
+  const table = report.datapath?.connectionTable;
+  return table?.reason ? [`connection table ${enumLabel(table.state, 'CONNECTION_TABLE_STATE_')} because ${table.reason}`] : [];
 }
 
 /** @param {Api.NodeMaintenance} maintenance */

@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
@@ -55,7 +56,7 @@ public final class TrackingCostBench {
     }
 
     /** Prints a Markdown table of medians. Needs root. */
-    public static void main(String[] arguments) throws IOException, DatapathException, InterruptedException {
+    public static void main(String[] arguments) throws IOException, DatapathException {
         Path directory = Files.createTempDirectory("quorumlb-tracking");
         try (var network = new FlatNetwork(directory, 3)) {
             for (int member = 1; member <= 2; member++) {
@@ -72,7 +73,7 @@ public final class TrackingCostBench {
         }
     }
 
-    private void report() throws DatapathException, InterruptedException {
+    private void report() throws DatapathException {
         System.out.println(
                 "| Slot function | Flows | Carrying switch, µs per connection | Each other switch, µs |\n|---|---|---|---|");
         for (SlotFunction function : SlotFunction.values()) {
@@ -91,7 +92,7 @@ public final class TrackingCostBench {
     }
 
     /** Returns the microseconds per connection of nodes 1 and 2. */
-    private long[] measure(SlotFunction function, Variant variant) throws DatapathException, InterruptedException {
+    private long[] measure(SlotFunction function, Variant variant) throws DatapathException {
         runs++;
         for (FlatNode node : network.nodes()) {
             node.install(intent(node.number(), variant).withSlotFunction(function));
@@ -109,7 +110,7 @@ public final class TrackingCostBench {
             network.client().finish(connection);
             network.client().reset(connection);
         }
-        Thread.sleep(MEGAFLOW_LIFETIME);
+        LockSupport.parkNanos(MEGAFLOW_LIFETIME.toNanos());
         long[] after = cpuMicros();
         return new long[] {(after[0] - before[0]) / CONNECTIONS, (after[1] - before[1]) / CONNECTIONS};
     }
