@@ -61,7 +61,8 @@ class SharedPortRefillTest {
                         List.of(
                                 TestIntents.listener(1, POOL, vip(1), Traffic.port(Protocol.TCP, 80)),
                                 TestIntents.listener(2, POOL, vip(2), Traffic.port(Protocol.TCP, 80))),
-                        List.of(FlatFixture.pool(POOL, Forwarding.NAT, IPV4, 8080, 1).with(PoolTracking.IDLE)))
+                        List.of(FlatFixture.pool(POOL, Forwarding.NAT, IPV4, 8080, 1)
+                                .with(PoolTracking.IDLE)))
                 .with(TrackingFixture.replication(1).withFilling(filling));
         model.install(FlowDelta.between(model.readBack().ownFlows(), Pipeline.flows(intent)));
     }
