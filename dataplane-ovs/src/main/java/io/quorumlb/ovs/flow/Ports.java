@@ -5,12 +5,16 @@ public final class Ports {
     /** The packet's input port. */
     static final int OFPP_IN_PORT = 0xffff_fff8;
 
-    /** The input port of a packet that the controller sends through the tables. */
-    public static final int OFPP_CONTROLLER = 0xffff_fffd;
+    private static final int OFPP_CONTROLLER = 0xffff_fffd;
 
     private static final int OFPP_LOCAL = 0xffff_fffe;
 
     private Ports() {}
+
+    /** Returns the input port of a packet that the controller sends through the tables. */
+    public static int controller() {
+        return OFPP_CONTROLLER;
+    }
 
     static String format(int port) {
         return switch (port) {

@@ -125,7 +125,7 @@ final class CopyFlows {
         flows.add(
                 PipelineTable.INGRESS,
                 ACCEPT,
-                tagged.with(Field.IN_PORT, Integer.toUnsignedLong(Ports.OFPP_CONTROLLER)),
+                tagged.with(Field.IN_PORT, Integer.toUnsignedLong(Ports.controller())),
                 ConnectionState.sharedCookie(),
                 receive);
         List<Action> actions = new ArrayList<>(reversed(MEMBER_AND_KIND_TO_NSH));

@@ -59,7 +59,7 @@ final class SimulatedConnectionTable implements ConnectionTable {
         access.require();
         for (ConnectionEntry entry : entries) {
             var _ = model.forward(
-                    Packet.copy(Ports.OFPP_CONTROLLER, NO_ADDRESS, NO_ADDRESS, new CopyFrame(tag, kind, entry)));
+                    Packet.copy(Ports.controller(), NO_ADDRESS, NO_ADDRESS, new CopyFrame(tag, kind, entry)));
         }
     }
 
@@ -70,7 +70,7 @@ final class SimulatedConnectionTable implements ConnectionTable {
             var copy = new CopyFrame(replication.tag(), kind, entry);
             for (Replication.Peer peer : replication.receivers()) {
                 model.transmit(new Verdict.Departure(
-                        peer.port(), Packet.copy(Ports.OFPP_CONTROLLER, peer.local(), peer.remote(), copy)));
+                        peer.port(), Packet.copy(Ports.controller(), peer.local(), peer.remote(), copy)));
             }
         }
     }

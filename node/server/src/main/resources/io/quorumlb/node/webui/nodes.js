@@ -39,7 +39,7 @@ function row({ node, reachable, heard, ageMillis, report, maintenance }, pools) 
   };
 }
 
-/** @param {Api.NodeStatus['report']} report */
+/** @param {NonNullable<Api.NodeStatus['report']>} report */
 function tableGaps(report) {
   const table = report.datapath?.connectionTable;
   return table?.reason ? [`connection table ${enumLabel(table.state, 'CONNECTION_TABLE_STATE_')} because ${table.reason}`] : [];
