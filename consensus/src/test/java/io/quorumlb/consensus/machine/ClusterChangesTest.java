@@ -175,6 +175,9 @@ class ClusterChangesTest {
     /** All that is said of one pool. */
     private static List<Object> ofPool(ClusterState state, int id) {
         return List.of(
+                state.connectionTag(),
+                state.handovers().pools().find(id),
+                state.handovers().listenerOrders().find(id),
                 state.model().pools().find(id),
                 state.model().membersOf(id),
                 state.model().membersOf(id).stream()
