@@ -53,7 +53,9 @@ class JsonGatewayTest {
             assertTrue(response.body().contains("\"name\": \"web\""), response.body());
             assertTrue(response.body().contains("\"minEligible\": 0"), response.body());
             assertTrue(
-                    response.body().endsWith("\"revision\": \"0\",\n  \"nextPageToken\": \"\"\n}\n"), response.body());
+                    response.body()
+                            .endsWith("\"revision\": \"0\",\n  \"nextPageToken\": \"\",\n  \"handovers\": []\n}\n"),
+                    response.body());
         }
     }
 
