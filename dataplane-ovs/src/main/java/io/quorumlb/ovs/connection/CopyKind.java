@@ -1,6 +1,6 @@
 package io.quorumlb.ovs.connection;
 
-/** What a copy of a connection tells its receiver. */
+/** The type of a copy, which determines how its receiver changes the entry. */
 public enum CopyKind {
     /** The connection is established. The copy replaces any entry. */
     OPEN(1),

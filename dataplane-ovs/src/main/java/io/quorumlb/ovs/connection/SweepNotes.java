@@ -18,7 +18,7 @@ public final class SweepNotes {
 
     private static final long MULTIPLIER = 0x9e37_79b9_7f4a_7c15L;
 
-    /** What the sweep last found or did. */
+    /** The sweep's last observation or action. */
     enum Phase {
         REPEATED,
         /** The client has closed its side, and may still be receiving. */

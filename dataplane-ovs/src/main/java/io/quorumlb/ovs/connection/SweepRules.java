@@ -2,9 +2,9 @@ package io.quorumlb.ovs.connection;
 
 import java.time.Duration;
 
-/** What the sweep needs to know about the cluster, at one instant. */
+/** A snapshot of the cluster state that the sweep reads. */
 public interface SweepRules {
-    /** What an entry means to the flows. */
+    /** The validity of an entry for the installed flows. */
     enum Relevance {
         /** The flows follow the entry. */
         CURRENT,

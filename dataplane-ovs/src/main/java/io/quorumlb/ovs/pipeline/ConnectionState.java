@@ -21,7 +21,7 @@ final class ConnectionState {
     /** The label of the entry. */
     static final Field LABEL = Field.XXREG2;
 
-    /** What is known about the packet. The highest byte holds the flags of the entry's mark. */
+    /** The packet's state flags. The highest byte holds the flags of the entry's mark. */
     static final RegisterFlags FLAGS = RegisterFlags.of(Field.REG14);
 
     /** After the slot lookup the packet goes to {@link PipelineTable#ROUTE}, even if its slot is not tracked. */
@@ -71,7 +71,7 @@ final class ConnectionState {
     static final long COUNTED = ConnectionEntry.COUNTED;
     static final long MARK_FLAGS = 0xffL << ConnectionEntry.MEMBER_BITS;
 
-    /** What {@link PipelineTable#WRITE} does. The low half holds the zone, the highest byte the kind of copy. */
+    /** The operation of {@link PipelineTable#WRITE}, with the zone (low half) and the copy kind (high byte). */
     static final RegisterFlags OPERATION = RegisterFlags.of(Action.Conntrack.ZONE_REGISTER);
 
     /** Accompanies each of the operations below. If several are set, the first one runs. */

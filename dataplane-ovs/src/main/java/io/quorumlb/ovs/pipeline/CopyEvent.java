@@ -1,6 +1,6 @@
 package io.quorumlb.ovs.pipeline;
 
-/** What a switch does with the copy of a connection. */
+/** A counted event for the copy of a connection. */
 public enum CopyEvent {
     /** A packet caused a copy for the peers, whether or not it passed the meter. */
     MADE,

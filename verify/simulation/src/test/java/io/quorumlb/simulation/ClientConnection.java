@@ -43,7 +43,7 @@ final class ClientConnection {
         }
     }
 
-    /** What became of a packet. */
+    /** The outcome of sending a packet. */
     sealed interface Fate {
         /** The other end accepts it. */
         record Delivered() implements Fate {}

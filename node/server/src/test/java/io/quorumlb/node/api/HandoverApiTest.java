@@ -33,7 +33,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What the API reports about handovers in the connection table. */
+/** Tests the API's reports of handovers in the connection table. */
 class HandoverApiTest {
     private final FakeLog log = new FakeLog();
 

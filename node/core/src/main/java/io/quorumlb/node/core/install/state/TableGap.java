@@ -37,7 +37,7 @@ public record TableGap(
         failures = Collections.unmodifiableSortedMap(new TreeMap<>(failures));
     }
 
-    /** What the gap means for the node's traffic. If two gaps meet, the later constant applies. */
+    /** The gap's effect on the node's traffic. If two gaps meet, the later constant applies. */
     public enum Kind {
         /** The switch may have received every copy. The node keeps its traffic. */
         POSSIBLE,
