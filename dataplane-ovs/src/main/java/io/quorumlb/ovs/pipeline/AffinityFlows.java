@@ -15,6 +15,7 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.connection.ClientAffinity;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.CopyKind;
+import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
@@ -71,11 +72,12 @@ final class AffinityFlows {
     }
 
     /** Adds the flows of a pool, if it has client affinity. */
-    static void addPool(ServedPool pool, List<ServedListener> listeners, FlowList flows) {
+    static void addPool(SwitchIntent intent, ServedPool pool, List<ServedListener> listeners, FlowList flows) {
         pool.affinity().ifPresent(affinity -> {
             var table = new AffinityFlows(flows, pool.id());
             table.addLookup(pool);
             table.addChoice(pool, affinity);
+            table.addLearning(intent, pool, affinity);
             listeners.stream()
                     .map(listener -> listener.vip().family())
                     .distinct()
@@ -181,6 +183,21 @@ final class AffinityFlows {
             add(PipelineTable.CLIENT_CHOICE, 800, untracked, new Action.SetField(RECORDED, 0));
             addKept(affinity, ConntrackFlows.OLDER, Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0));
         }
+    }
+
+    /** A deleted member loses its clients but keeps its UDP flows, so learning goes on in the slots that it has left. */
+    private void addLearning(SwitchIntent intent, ServedPool pool, ClientAffinity affinity) {
+        boolean copies = intent.replication().filter(Replication::filling).isEmpty();
+        pool.slotTracking().flatMap(PoolTracking::previousOwners).stream()
+                .flatMap(previous -> previous.slotsByMember().keySet().stream())
+                .filter(member -> !affinity.members().contains(member))
+                .map(member -> FLAGS.on(STORED).match().with(PREVIOUS, member))
+                .forEach(stored -> {
+                    add(PipelineTable.CLIENT_COPY, 51, stored);
+                    if (copies) {
+                        add(PipelineTable.CLIENT_COPY, 111, stored.with(RECORDED, 0), copy());
+                    }
+                });
     }
 
     private static boolean inHandover(ServedPool pool) {

@@ -178,7 +178,7 @@ public final class Pipeline {
         SlotSets.add(pool, listeners, flows);
         HandoverFlows.add(pool, listeners, intent.datapath(), intent.zones(), flows);
         ConnectionTableFlows.addPool(pool, listeners, flows);
-        AffinityFlows.addPool(pool, listeners, flows);
+        AffinityFlows.addPool(intent, pool, listeners, flows);
         flowsOf(pool.forwarding()).addPool(pool, listeners);
         EgressFlows.addMembers(intent, pool, flows);
         flows.add(GenerationMarker.flow(pool));

@@ -151,6 +151,15 @@ public class AffinityPacketsTest {
         connect(1, CONTROL, SECOND);
     }
 
+    @Test
+    void deletedMemberLosesItsClientsButKeepsItsUdpFlows() throws Exception {
+        prepareMembers();
+        serve(TrackingFixture.learning(moved()), 2);
+        assertEquals(FIRST, datagram(1));
+        connect(1, CONTROL, SECOND);
+        assertEquals(FIRST, datagram(1));
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"DIRECT", "SOURCE_NAT"})
     void packetsOnOneNodeKeepAllEntriesAndSilenceEndsThem(Forwarding tested) throws Exception {

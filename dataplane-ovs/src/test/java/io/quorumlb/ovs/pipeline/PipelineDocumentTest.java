@@ -140,11 +140,11 @@ class PipelineDocumentTest {
                 .with(TrackingFixture.replication(1).withFilling(true));
     }
 
-    /** Returns a node whose pool has client affinity and a drained member. */
+    /** Returns a node whose pool has client affinity and a deleted member. */
     private static SwitchIntent withAffinity(Forwarding mode) {
         ServedPool before = FlatFixture.pool(7, mode, IpFamily.IPV4, 8080, 1, 2);
         ServedPool after = TrackingFixture.handingOver(1, before, TrackingFixture.reweighted(before, 256, 0, 10));
-        var affinity = new ClientAffinity(Duration.ofMinutes(5), new TreeSet<>(List.of(71, 72)));
+        var affinity = new ClientAffinity(Duration.ofMinutes(5), new TreeSet<>(List.of(72)));
         return FlatFixture.intent(
                         1,
                         List.of(TestIntents.listener(

@@ -26,7 +26,7 @@ class ConnectionsTest {
     @Test
     @Tag("long")
     void establishedConnectionsSurviveInManyMoreWorlds() {
-        requireGuarantee(3, LongStream.rangeClosed(6, 60));
+        requireGuarantee(3, LongStream.concat(LongStream.rangeClosed(6, 60), LongStream.of(105)));
     }
 
     private static void requireGuarantee(int nodes, LongStream drawn) {
