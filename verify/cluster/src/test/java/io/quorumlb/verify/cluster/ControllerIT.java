@@ -31,16 +31,11 @@ final class ControllerIT {
     private static final int FORWARDING_FIRST = 8;
     private static final int FORWARDING_LAST = 25;
 
-    /** After this time without a controller, the watchdog moves a node's traffic to the others. */
-    private static final Duration ROUTES_KEPT = Duration.ofSeconds(10);
-
-    /** Those of 10 ms at 500 connections per second. */
-    private static final int HANDSHAKES_IN_FLIGHT = 5;
-
     @Test
     void aKilledControllerLosesNoPacketAndItsSuccessorChangesNothing(Lab lab) {
         String node = Lab.others(lab.leader()).getFirst();
         Container container = lab.container(node);
+        lab.endHandovers();
         // A gateway that returns meanwhile would change flows.
         lab.awaitGatewaysReturned();
         SwitchDump before = lab.stableDump(node);
@@ -83,8 +78,7 @@ final class ControllerIT {
                 "killed controller of %s: successor proved the switch after %s with %d flow-mods; 500/s: %s; long-lived: %s",
                 node, Measurements.millis(proven), report.getDatapath().getFlowModsSent(), fresh, longLived);
         assertTrue(!swift || report.getDatapath().getFlowModsSent() == 0, report.toString());
-        // If an earlier test has left a handover, a change of routes resets the handshakes in flight.
-        assertTrue(fresh.lost() <= (proven.compareTo(ROUTES_KEPT) < 0 ? 0 : HANDSHAKES_IN_FLIGHT), fresh.toString());
+        assertEquals(0, fresh.lost(), fresh.toString());
         assertEquals(0, dropped(after) - dropped(before), "packets dropped by tables 8 to 25 of " + node);
         assertTrue(fresh.sentAgainFor(GAP_MAX.dividedBy(4)).compareTo(GAP_MAX) < 0, fresh.toString());
         assertEquals(60, longLived.answered(), longLived.toString());

@@ -57,9 +57,10 @@ final class FaultsIT {
         return seen;
     }
 
-    /** Runs a fault that takes a node out of traffic. Settles handovers first, since that would otherwise break connections. */
+    /** Runs a fault that takes a node out of traffic. */
     private static Traffic leaving(Lab lab, Expectation expected, String fault, String... arguments) {
         lab.awaitGatewaysReturned();
+        lab.endHandovers();
         return under(lab, expected, fault, arguments);
     }
 

@@ -53,6 +53,7 @@ final class GatewayIT {
 
     private static void freeze(Lab lab, String node) {
         NodeApi witness = lab.api(Lab.others(node).getFirst());
+        lab.endHandovers();
         lab.awaitGatewaysReturned();
         awaitSeenAtHome(lab, node, "be1", "10.20.0.25" + node.substring(1));
         awaitSeenAtHome(lab, node, "be2", "10.30.0.25" + node.substring(1));

@@ -43,6 +43,8 @@ final class Lab implements AutoCloseable {
     /** The time allowed for the lab to recover after any test. */
     static final Duration RECOVERY = Duration.ofSeconds(80);
 
+    private static final Duration IDLE_TIMEOUT_MIN = Duration.ofSeconds(10);
+
     private final DockerClient docker = DockerClientFactory.instance().client();
     private final SortedMap<String, NodeApi> apis = new TreeMap<>();
     private final SortedMap<String, PoolGuards> guards = new TreeMap<>();
@@ -147,6 +149,26 @@ final class Lab implements AutoCloseable {
             return same.get().elapsed().toMillis() > 1000 ? Optional.empty() : Optional.of("they have just changed");
         });
         return last.get();
+    }
+
+    /**
+     * Ends the handovers that earlier tests have left. During a handover, a change of routes resets the handshakes in
+     * flight, because only established connections are copied.
+     */
+    void endHandovers() {
+        NodeApi node = api(leader());
+        List<String> pools = node.poolsInHandover();
+        try {
+            pools.forEach(pool -> node.setIdleTimeouts(pool, IDLE_TIMEOUT_MIN));
+            PollTimer.start()
+                    .until(
+                            "the handovers end",
+                            RECOVERY,
+                            () -> node.poolsInHandover().stream().findFirst());
+        } finally {
+            pools.forEach(pool -> node.setIdleTimeouts(pool, Duration.ZERO));
+        }
+        awaitConverged(ALL, RECOVERY);
     }
 
     /** Returns all nodes but the given one. */

@@ -37,6 +37,7 @@ final class MaintenanceIT {
     @Test
     void aRollingRestartOfAllMachinesLosesNoPacketAndBreaksNoConnection(Lab lab) {
         lab.awaitGatewaysReturned();
+        lab.endHandovers();
         Container client = lab.container("client").withTimeout(LIMIT.multipliedBy(2));
         client.run("rm", "-f", "/run/rolled");
         CompletableFuture<Traffic> packets = CompletableFuture.supplyAsync(

@@ -1,5 +1,6 @@
 package io.quorumlb.verify.cluster;
 
+import com.google.protobuf.FieldMask;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
@@ -14,15 +15,19 @@ import io.quorumlb.proto.v1.GetClusterStatusRequest;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.ListNodesRequest;
+import io.quorumlb.proto.v1.ListPoolsRequest;
 import io.quorumlb.proto.v1.ListSegmentsRequest;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.NodeStatus;
+import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.PoolGuards;
 import io.quorumlb.proto.v1.RaftRole;
+import io.quorumlb.proto.v1.RunningHandover;
 import io.quorumlb.proto.v1.SetMemberWeightRequest;
 import io.quorumlb.proto.v1.SetPoolGuardsRequest;
+import io.quorumlb.proto.v1.UpdatePoolRequest;
 import io.quorumlb.proto.v1.WaitForGenerationRequest;
 import io.quorumlb.proto.v1.WaitForGenerationResponse;
 import java.time.Duration;
@@ -189,6 +194,28 @@ final class NodeApi implements AutoCloseable {
                         .setGuards(change)
                         .build())
                 .getGuards();
+    }
+
+    /** Returns the names of the pools that have a handover. */
+    List<String> poolsInHandover() {
+        return service(WRITE_TIMEOUT).listPools(ListPoolsRequest.getDefaultInstance()).getHandoversList().stream()
+                .map(RunningHandover::getPool)
+                .toList();
+    }
+
+    /** Sets a pool's TCP and UDP idle timeouts; zero restores the defaults. */
+    void setIdleTimeouts(String pool, Duration timeout) {
+        int millis = Math.toIntExact(timeout.toMillis());
+        var _ = service(WRITE_TIMEOUT)
+                .updatePool(UpdatePoolRequest.newBuilder()
+                        .setPool(Pool.newBuilder()
+                                .setName(pool)
+                                .setTcpIdleTimeoutMillis(millis)
+                                .setUdpIdleTimeoutMillis(millis))
+                        .setUpdateMask(FieldMask.newBuilder()
+                                .addPaths("tcp_idle_timeout_millis")
+                                .addPaths("udp_idle_timeout_millis"))
+                        .build());
     }
 
     /** Drains a member of pool web; returns the revision of the configuration. */

@@ -50,10 +50,11 @@ final class SequenceServices implements AutoCloseable {
                                 .formatted(pool, service.forwarding, poolFields, CHECKED_PORT));
             }
             for (String member : Lab.MEMBERS) {
-                members.append("- {name: %s, pool: %s, address: \"%s:%d\", weight: 100}\n"
+                members.append("- {name: %s, pool: %s, segment: %s, address: \"%s:%d\", weight: 100}\n"
                         .formatted(
                                 member,
                                 service.name + (member.equals("be4") ? "-spare" : ""),
+                                LabPool.WEB.address(member).toString().startsWith("10.20.") ? "p2" : "p3",
                                 LabPool.WEB.address(member),
                                 service.memberPort));
             }

@@ -54,7 +54,8 @@ final class SwitchIT {
         String node = Lab.others(lab.leader()).getFirst();
         List<String> others = Lab.others(node);
         Container container = lab.container(node);
-        // A handover that settles or a gateway that returns meanwhile would change flows.
+        // A handover that ends or a gateway that returns meanwhile would change flows.
+        lab.endHandovers();
         lab.awaitGatewaysReturned();
         lab.stableDump(node);
         String old = pid(container);
