@@ -1,7 +1,7 @@
 """Keeps TCP connections open and tests them all. Prints the number that broke, the members of new ones, and each failure.
 
 usage: lasting_tcp.py VIP PORT SOURCE; each line of input is how many more to open, or "anew": forgets all without a word to the
-other side, as after a loss of power, and opens as many from the same ports; or "patient": waits long for each answer from now on
+other side, as after a loss of power, and opens as many from the same ports
 """
 import concurrent.futures
 import os
@@ -16,7 +16,8 @@ ABORTIVE_CLOSE = struct.pack("ii", 1, 0)
 
 # Of linux/tcp.h: who closes a socket in this mode sends nothing.
 TCP_REPAIR = 19
-LONG_SECONDS = 20
+# An overloaded host delays responses. A connection that reaches another member is reset at once.
+LONG_SECONDS = 20 * float(os.environ.get("SLOWNESS", "1"))
 
 
 def ask(connection):
@@ -38,7 +39,6 @@ def fault(connection, name):
 def connect(port=0):
     connection = socket.create_connection((sys.argv[1], int(sys.argv[2])), LONG_SECONDS, (sys.argv[3], port))
     connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, ABORTIVE_CLOSE)
-    connection.settimeout(patience)
     return connection, ask(connection)
 
 
@@ -50,13 +50,7 @@ def forget(connection):
 
 
 open_ones = []
-patience = float(os.environ.get("SLOWNESS", "1"))
 for line in sys.stdin:
-    if line.strip() == "patient":
-        patience = LONG_SECONDS
-        for connection, _ in open_ones:
-            connection.settimeout(patience)
-        continue
     if line.strip() == "anew":
         broken = []
         ports = [forget(connection) for connection, _ in open_ones]

@@ -282,8 +282,6 @@ public class HandoverPacketsTest {
             install(node, SlotFunction.MULTIPATH, all);
             assertUnbroken(client.open(40));
             install(node, SlotFunction.MULTIPATH, drained(all).with(handover(all)));
-            // On a busy machine the switch does not get to read all of a flood, and loses the client's packets with it.
-            client.bePatient();
             Process flood = lab.flood(kind, DualStackFixture.vip(IpFamily.IPV4, 1), PORT, 60);
             try {
                 while (flood.isAlive()) {

@@ -39,11 +39,6 @@ public final class PersistentClient implements AutoCloseable {
         return order("anew");
     }
 
-    /** Has a client of TCP wait for packets that are sent again and again; a reset or another member still counts as broken. */
-    public void bePatient() {
-        orders.println("patient");
-    }
-
     private String order(String what) throws IOException {
         orders.println(what);
         String answer = answers.readLine();
