@@ -19,6 +19,7 @@
   <!-- Ratis logs an unreachable peer repeatedly; the node reports it once. -->
   <logger name="org.apache.ratis" level="WARN"/>
   <logger name="org.apache.ratis.grpc.server" level="ERROR"/>
+  <logger name="org.apache.ratis.grpc.GrpcUtil" level="ERROR"/>
   <logger name="org.apache.ratis.util.LifeCycle" level="OFF"/>
   <logger name="org.apache.ratis.util.FileUtils" level="ERROR"/>
   <!-- gRPC logs a warning with a stack trace for each call that it rejects. -->

@@ -69,6 +69,7 @@ public final class RatisLog implements ReplicatedLog {
     private final RaftLeadershipTransfer leadershipTransfer;
     private final ElectionGate elections;
     private final DiskMonitor disk;
+    private final StalledConnections connections;
     private final ScheduledExecutorService monitor = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("raft-watch").factory());
     /**
@@ -100,6 +101,7 @@ public final class RatisLog implements ReplicatedLog {
         server = RatisServers.start(settings, tuning, READ_TIMEOUT, stateMachine, tls, authenticator);
         leadershipTransfer = new RaftLeadershipTransfer(settings, server, stateMachine, submissions, threads);
         elections = new ElectionGate(settings, submissions);
+        connections = new StalledConnections(threads);
         Path log = settings.directory().resolve(settings.groupId().toString()).resolve("current");
         disk = new DiskMonitor(settings.directory(), log, events);
     }
@@ -159,6 +161,7 @@ public final class RatisLog implements ReplicatedLog {
                 checkDisk(division.getRaftLog());
                 membership.check(division, leadershipTransfer);
                 elections.check(division);
+                connections.check(division);
             } catch (IOException e) {
                 LOG.debug("the membership check failed and will be repeated", e);
             }
