@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.field.PoolFields;
+import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
@@ -253,6 +254,24 @@ class TableCompletenessTest {
         sim.until(() -> !pulls(N3).isEmpty(), LIMIT);
 
         assertEquals(FILLING, status(N3));
+    }
+
+    @Test
+    void returningNodeStaysOutOfTrafficWhileItsRaftLogIsStalled() {
+        cluster.isolate(N3);
+        n3().deliver(new NodeEvent.LeadershipChanged(new Leadership.Searching(1)));
+        sim.run(Duration.ofSeconds(5));
+
+        cluster.healNetwork();
+        sim.run(SECOND);
+        assertEquals(FILLING, status(N3));
+        sim.run(Duration.ofSeconds(10));
+        assertEquals(List.of(), pulls(N3));
+        assertFalse(exports(N3));
+
+        sim.log.reconnect(N3);
+        sim.until(() -> exports(N3), LIMIT);
+        assertEquals(COMPLETE, status(N3));
     }
 
     @Test

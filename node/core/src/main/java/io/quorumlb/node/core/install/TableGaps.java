@@ -16,7 +16,7 @@ import java.util.Optional;
  * Notices the periods in which the switch missed copies of connections.
  *
  * <p>A controller cannot tell whether a pause or a partition also stopped its switch. The other nodes can, and fail its
- * gateways over in that case, so such a gap is only {@linkplain Kind#POSSIBLE possible} until the Raft log shows that.
+ * gateways over in that case, so such a gap is only {@linkplain Kind#POSSIBLE possible} until the Raft log or a report shows that.
  */
 final class TableGaps {
     private TableGaps() {}
@@ -111,10 +111,18 @@ final class TableGaps {
         } else if (gap.isPresent()) {
             TableGap known =
                     gap.get().ongoing() ? open(step, gap.get().kind(), gap.get().reason()) : gap.get();
-            if (known.kind() == Kind.POSSIBLE && step.log.caughtUp() && isFailedOver(step, step.settings.self())) {
+            if (known.kind() == Kind.POSSIBLE && ownGatewaysHaveMoved(step)) {
                 update(step, known.withKind(Kind.CERTAIN));
             }
         }
+    }
+
+    /** Gossip can return before the Raft log does. */
+    private static boolean ownGatewaysHaveMoved(StepContext step) {
+        var peers = new TablePeers(step);
+        return peers.areAheadOfStalledLog()
+                ? peers.serveOwnGateways()
+                : step.log.caughtUp() && isFailedOver(step, step.settings.self());
     }
 
     static boolean isFailedOver(StepContext step, NodeId node) {

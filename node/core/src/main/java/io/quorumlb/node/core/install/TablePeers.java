@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.install;
 
+import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
@@ -75,6 +76,22 @@ final class TablePeers {
                         && (status(report) == TableStatus.UNKNOWN
                                 || !report.datapath().connected()
                                 || sendsCopiesHere(report)));
+    }
+
+    /** Returns true if this node has no leader, while a peer has one and has applied more. */
+    boolean areAheadOfStalledLog() {
+        return step.log.leadership() instanceof Leadership.Searching
+                && reports.values().stream()
+                        .anyMatch(report -> !(report.leadership() instanceof Leadership.Searching)
+                                && report.appliedIndex() > step.log.appliedIndex());
+    }
+
+    /** Returns true if a peer serves one of this node's gateway addresses. */
+    boolean serveOwnGateways() {
+        return step.log.cluster().model().segments().values().stream()
+                .flatMap(segment -> segment.gateways(step.settings.self()).stream())
+                .anyMatch(gateway -> reports.values().stream()
+                        .anyMatch(report -> report.gateways().servedGateways().contains(gateway)));
     }
 
     private boolean sendsCopiesHere(NodeReport report) {

@@ -110,6 +110,11 @@ public final class TableTransfers {
 
     private static void proceed(StepContext step, TableGap gap, SwitchIntent verified) {
         var peers = new TablePeers(step);
+        if (peers.areAheadOfStalledLog()) {
+            // With outdated flows even a complete table breaks connections.
+            TableGaps.update(step, gap.withSince(step.now));
+            return;
+        }
         // The switch derives reply entries only for the pools whose flows it has.
         boolean allPools = verified.pools().size() >= step.datapath.built().size();
         if (!(allPools && peers.areInStep()) && step.now.since(gap.since()).compareTo(IN_STEP_WAIT_MAX) < 0) {

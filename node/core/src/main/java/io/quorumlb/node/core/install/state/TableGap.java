@@ -15,7 +15,7 @@ import java.util.TreeSet;
  *
  * @param reason the cause, as a clause
  * @param ongoing true while the cause lasts, so that no transfer can close the gap
- * @param since the time at which the cause began or ended
+ * @param since the time at which the cause began or ended, or at which the Raft log was last stalled
  * @param merged the peers whose tables were written since then
  * @param failures the number of failed transfers since then, by peer
  * @param source the peer of the transfer in progress
