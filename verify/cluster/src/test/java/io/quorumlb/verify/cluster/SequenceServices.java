@@ -19,8 +19,12 @@ final class SequenceServices implements AutoCloseable {
     private static final int HELD = 60;
     private static final AtomicInteger NEXT_CLIENT_PORT = new AtomicInteger(10_000);
 
-    /** The members' UDP port, which stops responding while they have the file /run/deaf. */
-    private static final int CHECKED_PORT = 5354;
+    /** The health check of each set. The first fails while a member has the file /run/deaf. */
+    private static final List<String> MONITORS =
+            List.of("type: MONITOR_TYPE_UDP, port: 5354, payload: cGluZw==", "type: MONITOR_TYPE_TCP");
+
+    /** A ramp needs a high weight. The second set outlives a test, after which all weights are reset to 1. */
+    private static final List<Integer> WEIGHTS = List.of(100, 1);
 
     private final Lab lab;
     private final List<Service> services;
@@ -44,19 +48,19 @@ final class SequenceServices implements AutoCloseable {
         var listeners = new StringBuilder("listeners:\n");
         for (Service service : services) {
             for (String pool : List.of(service.name, service.name + "-spare")) {
-                pools.append(
-                        ("- {name: %s, forwarding: %s, guards: {flapLimit: 0}%s, monitor: {type: MONITOR_TYPE_UDP, port: %d,"
-                                        + " payload: cGluZw==, intervalMillis: 1000, timeoutMillis: 500, rise: 2, fall: 3}}\n")
-                                .formatted(pool, service.forwarding, poolFields, CHECKED_PORT));
+                pools.append(("- {name: %s, forwarding: %s, guards: {flapLimit: 0}%s, monitor: {%s,"
+                                + " intervalMillis: 1000, timeoutMillis: 500, rise: 2, fall: 3}}\n")
+                        .formatted(pool, service.forwarding, poolFields, MONITORS.get(set)));
             }
             for (String member : Lab.MEMBERS) {
-                members.append("- {name: %s, pool: %s, segment: %s, address: \"%s:%d\", weight: 100}\n"
+                members.append("- {name: %s, pool: %s, segment: %s, address: \"%s:%d\", weight: %d}\n"
                         .formatted(
                                 member,
                                 service.name + (member.equals("be4") ? "-spare" : ""),
                                 LabPool.WEB.address(member).toString().startsWith("10.20.") ? "p2" : "p3",
                                 LabPool.WEB.address(member),
-                                service.memberPort));
+                                service.memberPort,
+                                WEIGHTS.get(set)));
             }
             listeners.append("- {name: %s, vip: %s, protocol: PROTOCOL_TCP, port: 80, pool: %1$s}\n"
                     .formatted(service.name, service.vip));
