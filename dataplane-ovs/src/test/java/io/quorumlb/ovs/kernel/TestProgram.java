@@ -3,6 +3,7 @@ package io.quorumlb.ovs.kernel;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
+import io.quorumlb.ovs.testbed.PrivateSwitch;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -42,7 +43,7 @@ public final class TestProgram {
                 .selectors(Arrays.stream(tests)
                         .map(name -> name.contains("#") ? selectMethod(name) : selectClass(name))
                         .toList())
-                .filters(TagFilter.excludeTags(single ? "none" : "long"))
+                .filters(TagFilter.excludeTags(single ? "none" : "long", PrivateSwitch.USERSPACE_ONLY))
                 .build();
         var listener = new SummaryGeneratingListener();
         LauncherFactory.create().execute(request, listener, new Teller());

@@ -9,7 +9,6 @@ import static io.quorumlb.ovs.testbed.TrackingFixture.handingOver;
 import static io.quorumlb.ovs.testbed.TrackingFixture.reweighted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpFamily;
@@ -203,8 +202,8 @@ public class SweepPacketsTest {
     }
 
     @Test
+    @Tag(PrivateSwitch.USERSPACE_ONLY)
     void zonesAreConfiguredAgainWhenARestartedSwitchGetsItsFlowsBack() throws Exception {
-        assumeFalse(PrivateSwitch.onKernel());
         var _ = serve(moving());
         FlatNode node = network.node(1);
         assertConfigured(node);

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.testbed;
 
+import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.testing.Namespace;
 import io.quorumlb.testing.OvsTools;
@@ -7,10 +8,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A private Open vSwitch instance with its own directory and a bridge br0. */
 public final class PrivateSwitch implements AutoCloseable {
     public static final String BRIDGE = "br0";
+
+    /** The JUnit tag of tests that do not apply to the kernel datapath. */
+    public static final String USERSPACE_ONLY = "userspace";
 
     private final SwitchDirectory directory;
     private final List<String> vswitchdCommand;
@@ -33,7 +38,15 @@ public final class PrivateSwitch implements AutoCloseable {
     /** Starts one that forwards real packets within a namespace, without ports; the directory must be empty. */
     public static PrivateSwitch inNamespace(Path directory, Namespace namespace) {
         DatapathType type = onKernel() ? DatapathType.SYSTEM : DatapathType.NETDEV;
-        return new PrivateSwitch(directory, namespace.inside("ovs-vswitchd"), type.ovsName());
+        var ovs = new PrivateSwitch(directory, namespace.inside("ovs-vswitchd"), type.ovsName());
+        if (onKernel()) {
+            // A controller sets the same values.
+            namespace.run(Stream.concat(
+                            Stream.of("sysctl", "-qw"),
+                            Stream.of(ConntrackSysctl.values()).map(sysctl -> sysctl.key() + "=" + sysctl.usual()))
+                    .toArray(String[]::new));
+        }
+        return ovs;
     }
 
     private PrivateSwitch(Path directory, List<String> vswitchdCommand, String datapathType) {

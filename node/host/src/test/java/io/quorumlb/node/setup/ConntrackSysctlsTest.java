@@ -72,8 +72,9 @@ class ConntrackSysctlsTest {
                 host.run("sysctl", "-qw", LOOSE + "=0");
                 await(host, "1", "432000");
                 assertEquals(
-                        List.of("86400", "10800", "90", "120"),
+                        List.of("1", "86400", "10800", "90", "120"),
                         Stream.of(
+                                        "tcp_ignore_invalid_rst",
                                         "tcp_timeout_max_retrans",
                                         "tcp_timeout_established",
                                         "udp_timeout",
