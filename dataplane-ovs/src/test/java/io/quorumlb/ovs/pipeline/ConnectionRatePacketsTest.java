@@ -87,9 +87,14 @@ public class ConnectionRatePacketsTest {
 
     private static SwitchIntent intent(Forwarding mode, IpFamily family, Protocol protocol, int rate) {
         ServedListener listener =
-                TestIntents.listener(LISTENER, POOL, FlatFixture.vip(family), Traffic.port(protocol, PORT));
+                TestIntents.listener(LISTENER, POOL, FlatFixture.vip(family), Traffic.port(protocol, port(mode)));
         return FlatFixture.intent(
                 1, List.of(listener.withConnectionRate(rate)), List.of(FlatFixture.pool(POOL, mode, family, PORT, 1)));
+    }
+
+    /** Source NAT meters every unknown packet, including the retransmissions that an earlier burst has left behind. */
+    private static int port(Forwarding mode) {
+        return mode == Forwarding.SOURCE_NAT ? PORT + 1 : PORT;
     }
 
     private static long dropped() throws DatapathException {
@@ -115,14 +120,18 @@ public class ConnectionRatePacketsTest {
         network.node(1).install(FlatFixture.intent(1, List.of(), List.of()));
         network.node(1).install(intent(mode, family, protocol, 1));
         Supplier<Boolean> stillOpen = open(
-                client, vip, protocol, 40_000 + List.of(Forwarding.values()).indexOf(mode));
+                client,
+                vip,
+                port(mode),
+                protocol,
+                40_000 + List.of(Forwarding.values()).indexOf(mode));
         long before = dropped();
         for (int round = 0; round < 20; round++) {
             assertTrue(stillOpen.get());
         }
         assertEquals(before, dropped());
 
-        burst(client.namespace(), vip, protocol);
+        burst(client.namespace(), vip, port(mode), protocol);
         // The packets of a client pass the switch in order.
         assertTrue(stillOpen.get());
         long after = dropped();
@@ -134,7 +143,8 @@ public class ConnectionRatePacketsTest {
     void sourceNatLimitsConnectionsThatOpenWithoutASyn() throws DatapathException {
         FlatNode node = network.node(1);
         node.install(intent(Forwarding.SOURCE_NAT, IpFamily.IPV4, Protocol.TCP, 0));
-        List<Greeting> forgotten = Stream.generate(() -> network.client().connect(FlatFixture.vip(IpFamily.IPV4), PORT))
+        List<Greeting> forgotten = Stream.generate(
+                        () -> network.client().connect(FlatFixture.vip(IpFamily.IPV4), port(Forwarding.SOURCE_NAT)))
                 .limit(6)
                 .toList();
         node.install(FlatFixture.intent(1, List.of(), List.of()));
@@ -145,19 +155,19 @@ public class ConnectionRatePacketsTest {
         assertTrue(dropped() > 0);
     }
 
-    /** Starts many connections to port 80 at once, without waiting for responses. */
-    static void burst(Namespace client, IpAddress vip, Protocol protocol) {
-        client.run("/usr/bin/python3", "-c", OPEN_MANY, vip.toString(), "" + PORT, protocol.name(), "" + BURST);
+    /** Starts many connections at once, without waiting for responses. */
+    static void burst(Namespace client, IpAddress vip, int port, Protocol protocol) {
+        client.run("/usr/bin/python3", "-c", OPEN_MANY, vip.toString(), "" + port, protocol.name(), "" + BURST);
     }
 
     /** Opens a connection or UDP flow, and returns an exchange on it. */
-    private static Supplier<Boolean> open(FlatHost client, IpAddress vip, Protocol protocol, int sourcePort) {
+    private static Supplier<Boolean> open(FlatHost client, IpAddress vip, int port, Protocol protocol, int sourcePort) {
         if (protocol == Protocol.TCP) {
-            Greeting connection = client.connect(vip, PORT);
+            Greeting connection = client.connect(vip, port);
             return () -> client.echo(connection, 1000).equals(FlatHost.OK);
         }
         Supplier<Boolean> exchange =
-                () -> client.result("udp", vip, PORT, 10, 60, sourcePort).startsWith("0 member1");
+                () -> client.result("udp", vip, port, 10, 60, sourcePort).startsWith("0 member1");
         assertTrue(exchange.get());
         return exchange;
     }

@@ -195,7 +195,7 @@ public class SegmentClientPacketsTest {
                         intent().pools());
         try (OvsDatapath node = lab.datapath()) {
             PoolChanges.install(node, limited);
-            ConnectionRatePacketsTest.burst(lab.router(), vip, Protocol.TCP);
+            ConnectionRatePacketsTest.burst(lab.router(), vip, 80, Protocol.TCP);
             // This client is served when it retransmits its SYN.
             assertTrue(call(lab.router(), "tcp", outsider, vip, 80).contains(" 8081 " + outsider));
             var drops = new FlowCounterKey.Dropped(
