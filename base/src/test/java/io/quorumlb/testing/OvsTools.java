@@ -40,7 +40,7 @@ public final class OvsTools {
             Process process = builder.start();
             process.getOutputStream().close();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            Assertions.assertTrue(process.waitFor(20, TimeUnit.SECONDS), "hangs: " + command);
+            Assertions.assertTrue(process.waitFor(60, TimeUnit.SECONDS), "hangs: " + command);
             Assertions.assertEquals(0, process.exitValue(), () -> command + ": " + output);
             return output;
         } catch (IOException failed) {

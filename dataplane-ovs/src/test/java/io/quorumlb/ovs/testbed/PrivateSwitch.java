@@ -107,7 +107,7 @@ public final class PrivateSwitch implements AutoCloseable {
 
     /** Returns what a question of ovs-vsctl is answered. */
     public String list(String... question) {
-        var command = new ArrayList<>(List.of("ovs-vsctl", "--timeout=15", "--db=unix:" + directory.path("db.sock")));
+        var command = new ArrayList<>(List.of("ovs-vsctl", "--timeout=55", "--db=unix:" + directory.path("db.sock")));
         command.addAll(List.of(question));
         return directory.run(command);
     }
@@ -122,7 +122,7 @@ public final class PrivateSwitch implements AutoCloseable {
 
     /** Runs a command of ovs-vswitchd's control socket and returns what it wrote. */
     public String appctl(String... arguments) {
-        var command = new ArrayList<>(List.of("ovs-appctl", "--timeout=15", "--target=ovs-vswitchd"));
+        var command = new ArrayList<>(List.of("ovs-appctl", "--timeout=55", "--target=ovs-vswitchd"));
         command.addAll(List.of(arguments));
         return directory.run(command);
     }

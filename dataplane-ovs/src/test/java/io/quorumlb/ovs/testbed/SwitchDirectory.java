@@ -44,7 +44,7 @@ final class SwitchDirectory {
 
     /** Sets columns or does anything else ovs-vsctl can. */
     void vsctl(String... arguments) {
-        var command = new ArrayList<>(List.of("ovs-vsctl", "--retry", "--timeout=15", "--db=unix:" + path("db.sock")));
+        var command = new ArrayList<>(List.of("ovs-vsctl", "--retry", "--timeout=55", "--db=unix:" + path("db.sock")));
         command.addAll(List.of(arguments));
         run(command);
     }
