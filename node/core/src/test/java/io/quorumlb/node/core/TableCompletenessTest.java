@@ -23,8 +23,10 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.forwarding.state.RouteExports;
 import io.quorumlb.node.core.query.RemainingNodes;
 import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.report.state.BgpSession;
 import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -272,6 +274,49 @@ class TableCompletenessTest {
         sim.log.reconnect(N3);
         sim.until(() -> exports(N3), LIMIT);
         assertEquals(COMPLETE, status(N3));
+    }
+
+    @Test
+    void routesWaitForThePeersWhenBgpReturnsBeforeGossip() {
+        goOffline();
+
+        bgpSession(true);
+        sim.run(Duration.ofSeconds(2));
+        assertEquals(FILLING, status(N3));
+        assertFalse(announces(N3));
+
+        cluster.healNetwork();
+        sim.log.reconnect(N3);
+        sim.until(() -> announces(N3), LIMIT);
+        assertEquals(COMPLETE, status(N3));
+    }
+
+    @Test
+    void nodeThatReturnsAloneAnnouncesItsRoutes() {
+        goOffline();
+
+        bgpSession(true);
+        sim.until(() -> announces(N3), Duration.ofSeconds(5));
+        assertEquals(INCOMPLETE, status(N3));
+    }
+
+    private void goOffline() {
+        cluster.move(OF_N3, N1);
+        sim.run(SECOND);
+        cluster.isolate(N3);
+        bgpSession(false);
+        sim.run(Duration.ofSeconds(5));
+        sim.forget();
+    }
+
+    private boolean announces(NodeId node) {
+        return !sim.node(node).wanted(NodeEffect.Announce.class).isEmpty();
+    }
+
+    private void bgpSession(boolean established) {
+        n3().network = n3().network
+                .withRoutes(new RouteExports(
+                        new TreeSet<>(), new TreeSet<>(), false, List.of(new BgpSession("router", established, ""))));
     }
 
     @Test

@@ -7,9 +7,13 @@ import io.quorumlb.node.core.install.state.TableGap;
 import io.quorumlb.node.core.install.state.TableGap.Kind;
 import io.quorumlb.node.core.install.state.TableState;
 import io.quorumlb.node.core.memo.DecisionInputs;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.report.state.BgpSession;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.ReadBack;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -36,7 +40,11 @@ final class TableGaps {
         }
         if (step.datapath.table().assessed()) {
             checkConfirmations(step);
-            follow(step, ongoingCause(step));
+            boolean offline = isOffline(step);
+            if (offline) {
+                step.datapath = step.datapath.withTable(step.datapath.table().withOfflineAt(Optional.of(step.now)));
+            }
+            follow(step, ongoingCause(step, offline));
         }
     }
 
@@ -87,15 +95,34 @@ final class TableGaps {
         }
     }
 
-    private static Optional<Cause> ongoingCause(StepContext step) {
+    /**
+     * Returns true if no client can reach this node. It then loses nothing by staying out of traffic, and must do so:
+     * clients may reach it again before it hears its peers.
+     */
+    private static boolean isOffline(StepContext step) {
+        List<BgpSession> sessions = step.announcement.report().sessions();
+        Collection<Attachment> links = step.settings.segments().values();
+        return (!sessions.isEmpty()
+                        && sessions.stream().noneMatch(BgpSession::established)
+                        && step.log.cluster().vipOwners().values().stream()
+                                .noneMatch(owner -> owner.node().equals(step.settings.self())))
+                || (!links.isEmpty()
+                        && links.stream().allMatch(link -> step.datapath.setup().isLinkDown(link.port())));
+    }
+
+    private static Optional<Cause> ongoingCause(StepContext step, boolean offline) {
         Optional<String> linkDown = ReplicationPaths.portWithoutCarrier(step);
         if (linkDown.isPresent()) {
             return Optional.of(new Cause(Kind.CERTAIN, "the link of port %s went down".formatted(linkDown.get())));
         }
+        boolean cutOff = new TablePeers(step).isCutOff();
+        if (cutOff && offline) {
+            return Optional.of(new Cause(Kind.CERTAIN, "it lost contact with the routers and the other nodes"));
+        }
         if (!step.log.cluster().inService(step.settings.self())) {
             return Optional.of(new Cause(Kind.POSSIBLE, "it left service"));
         }
-        return new TablePeers(step).isCutOff()
+        return cutOff
                 ? Optional.of(new Cause(Kind.POSSIBLE, "it lost contact with the other nodes"))
                 : Optional.empty();
     }

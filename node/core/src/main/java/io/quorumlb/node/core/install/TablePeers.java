@@ -7,6 +7,7 @@ import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,10 +40,19 @@ final class TablePeers {
                 .isPresent();
     }
 
-    /** Returns true while a silent peer may just not have been heard since this node started or resumed. */
+    /** Returns true while a silent peer may just not have been heard since this node started, resumed or was offline. */
     boolean mayBeMore() {
         return reports.size() + 1 < step.settings.nodes().size()
-                && step.now.since(step.gateways.observingSince()).compareTo(CONTACT_DELAY) < 0;
+                && (isRecent(step.gateways.observingSince())
+                        || step.datapath
+                                .table()
+                                .offlineAt()
+                                .filter(this::isRecent)
+                                .isPresent());
+    }
+
+    private boolean isRecent(MonotonicTime time) {
+        return step.now.since(time).compareTo(CONTACT_DELAY) < 0;
     }
 
     /** Returns true if a majority of the voters, which may go on without this node, is silent. */
@@ -50,7 +60,7 @@ final class TablePeers {
         long present = step.settings.voters().stream()
                 .filter(node -> node.equals(step.settings.self()) || reports.containsKey(node))
                 .count();
-        return present < step.settings.majority() && !mayBeMore();
+        return present < step.settings.majority() && !isRecent(step.gateways.observingSince());
     }
 
     /**

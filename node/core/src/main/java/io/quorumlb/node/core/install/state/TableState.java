@@ -4,6 +4,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.report.state.TableReport;
 import io.quorumlb.node.core.report.state.TableStatus;
+import io.quorumlb.node.core.time.MonotonicTime;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
  * @param tracked true if the committed state lets the switches track connections; up to date only during a gap
  * @param trackedInputs that state
  * @param deadReceivers the nodes that get no copies
+ * @param offlineAt the last time at which no client could reach this node
  * @param report the status that follows from the others
  */
 @RecordBuilder
@@ -37,6 +39,7 @@ public record TableState(
         boolean tracked,
         DecisionInputs trackedInputs,
         SortedSet<NodeId> deadReceivers,
+        Optional<MonotonicTime> offlineAt,
         TableReport report)
         implements TableStateBuilder.With {
     static final TableState INITIAL = new TableState(
@@ -50,6 +53,7 @@ public record TableState(
             false,
             DecisionInputs.NOTHING,
             new TreeSet<>(),
+            Optional.empty(),
             TableReport.NONE);
 
     public TableState {
