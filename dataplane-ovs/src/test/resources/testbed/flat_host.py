@@ -7,6 +7,7 @@ open ADDRESS PORT SECONDS [SOURCE_PORT]     opens a TCP connection; prints its I
 echo ID BYTES SECONDS                       sends bytes on a connection and reads them back
 speak PORT                                  sends one byte on the served connection from a client port
 abort PORT                                  resets the served connection from a client port
+hangup PORT                                 sends a FIN on the served connection from a client port
 hear ID SECONDS                             reads one byte from a connection
 close ID                                    resets a connection
 finish ID                                   sends a FIN and waits for the server's
@@ -142,6 +143,10 @@ def abort(port):
     served[int(port)].shutdown(socket.SHUT_RD)
 
 
+def hangup(port):
+    served[int(port)].shutdown(socket.SHUT_WR)
+
+
 def hear(number, seconds):
     connections[int(number) - 1].settimeout(float(seconds))
     receive(connections[int(number) - 1], 1)
@@ -224,7 +229,8 @@ def send(frame):
 
 
 COMMANDS = {"serve": serve, "open": open_connection, "echo": echo, "close": close, "udp": udp, "ping": ping,
-            "finish": finish, "speak": speak, "abort": abort, "hear": hear, "resolve": resolve, "send": send}
+            "finish": finish, "speak": speak, "abort": abort, "hangup": hangup, "hear": hear, "resolve": resolve,
+            "send": send}
 for line in sys.stdin:
     command, *words = line.split()
     try:

@@ -102,6 +102,7 @@ public final class SourceNatFlows implements ForwardingFlows {
                 addRetryCheck(family);
                 addFirstDatagramCheck(family);
             } else {
+                StaleTranslationFlows.add(intent.zones(), family, flows);
                 flows.add(
                         PipelineTable.MEMBER,
                         200,

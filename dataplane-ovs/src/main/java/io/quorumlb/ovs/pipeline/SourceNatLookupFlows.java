@@ -7,7 +7,9 @@ import static io.quorumlb.ovs.pipeline.ConnectionState.ESTABLISHED;
 import static io.quorumlb.ovs.pipeline.Pipeline.goTo;
 import static io.quorumlb.ovs.pipeline.SourceNatState.HAS_CLIENT_SIDE;
 import static io.quorumlb.ovs.pipeline.SourceNatState.KNOWN;
+import static io.quorumlb.ovs.pipeline.SourceNatState.OPENING;
 import static io.quorumlb.ovs.pipeline.SourceNatState.PATH;
+import static io.quorumlb.ovs.pipeline.SourceNatState.SYN_SEEN;
 import static io.quorumlb.ovs.pipeline.SourceNatState.UNRECORDED;
 import static io.quorumlb.ovs.pipeline.SourceNatState.marked;
 
@@ -41,11 +43,19 @@ final class SourceNatLookupFlows {
         for (IpFamily family : IpFamily.values()) {
             addClientSide(family);
             addHandshake(family);
+            addDuplicateSyn(family);
             addUnknown(family);
             addUpkeep(family);
         }
         add(PipelineTable.CONNECTION, 10, Match.of(), PipelineTable.UNKNOWN_CONNECTION);
 
+        // Otherwise the SYN's later datapath flows would exist once per zone.
+        add(
+                PipelineTable.STORED_CONNECTION,
+                210,
+                PATH.on(OPENING).match(),
+                new ActionList(ConnectionState.selectZone(0)),
+                PipelineTable.UNKNOWN_CONNECTION);
         add(
                 PipelineTable.STORED_CONNECTION,
                 200,
@@ -79,8 +89,7 @@ final class SourceNatLookupFlows {
         add(PipelineTable.CONNECTION, 200, SourceNatState.known(Headers.icmp(family)), loadMember, PipelineTable.DRAIN);
         for (Protocol transport : Protocol.values()) {
             Match packets = Headers.transport(family, transport);
-            ActionList lookUp = new ActionList(ConnectionState.selectZone(intent, transport))
-                    .then(ConnectionState.lookUp(PipelineTable.STORED_CONNECTION));
+            ActionList lookUp = lookUp(transport);
             flows.add(
                     PipelineTable.CONNECTION,
                     200,
@@ -94,6 +103,11 @@ final class SourceNatLookupFlows {
         }
     }
 
+    private ActionList lookUp(Protocol transport) {
+        return new ActionList(ConnectionState.selectZone(intent, transport))
+                .then(ConnectionState.lookUp(PipelineTable.STORED_CONNECTION));
+    }
+
     /** From a SYN until the first ACK is recorded, an entry in the table belongs to an earlier connection. */
     private void addHandshake(IpFamily family) {
         Match syn = TcpFlags.syn(family);
@@ -101,7 +115,9 @@ final class SourceNatLookupFlows {
                 PipelineTable.CONNECTION,
                 230,
                 marked(syn, KNOWN, UNRECORDED),
-                loadMember.then(SourceNatState.changeMark(intent.zones().clientSide(), UNRECORDED, UNRECORDED)),
+                loadMember.then(
+                        PATH.on(SourceNatState.REUSING).set(),
+                        SourceNatState.changeMark(intent.zones().clientSide(), UNRECORDED, UNRECORDED)),
                 PipelineTable.DRAIN);
         if (intent.replication().isPresent()) {
             for (Match packets : List.of(TcpFlags.plainAck(family), TcpFlags.fin(family))) {
@@ -119,12 +135,34 @@ final class SourceNatLookupFlows {
                 marked(Headers.transport(family, Protocol.TCP), KNOWN | UNRECORDED, 0),
                 loadMember,
                 PipelineTable.DRAIN);
-        add(
+        flows.add(
                 PipelineTable.CONNECTION,
                 110,
                 syn,
-                new ActionList(PATH.on(SourceNatState.OPENING).set()),
-                PipelineTable.UNKNOWN_CONNECTION);
+                SourceNatFlows.COOKIE,
+                new ActionList(PATH.on(OPENING).set())
+                        .then(lookUp(Protocol.TCP).actions())
+                        .apply());
+    }
+
+    /**
+     * A SYN for an open entry is a late duplicate, whose translation would replace the entry, or the entry has outlived
+     * its connection. Only in the second case does the client retransmit, so the first SYN is dropped.
+     */
+    private void addDuplicateSyn(IpFamily family) {
+        Match tcp = Headers.transport(family, Protocol.TCP);
+        flows.add(
+                PipelineTable.STORED_CONNECTION,
+                220,
+                marked(PATH.on(OPENING).in(tcp), ESTABLISHED, CLOSED | SYN_SEEN),
+                SourceNatFlows.COOKIE,
+                new ActionList(SourceNatState.changeMark(TABLE_ZONE, SYN_SEEN, SYN_SEEN)).apply());
+        add(
+                PipelineTable.UPKEEP,
+                110,
+                marked(tcp, SYN_SEEN, 0),
+                new ActionList(SourceNatState.changeMark(TABLE_ZONE, CARRIED, CARRIED | SYN_SEEN)),
+                PipelineTable.DRAIN);
     }
 
     /** Without a usable entry in the table, the NAT entries decide. */

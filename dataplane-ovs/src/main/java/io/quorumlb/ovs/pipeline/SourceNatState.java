@@ -47,6 +47,9 @@ final class SourceNatState {
     /** In {@link #PATH}: a traced packet, whose output must not be confused with its copies. */
     static final long TRACED = 1 << 16;
 
+    /** In {@link #PATH}: a SYN that has found the client-side entry of a recorded connection. */
+    static final long REUSING = 1 << 17;
+
     static final int NEW = 0x01;
     static final int RELATED = 0x04;
     static final int REPLY = 0x08;
@@ -60,6 +63,12 @@ final class SourceNatState {
 
     /** In the client side's mark: the connection table has no entry for the latest SYN yet. */
     static final long UNRECORDED = 1L << 26;
+
+    /** In the member side's mark: a SYN has passed NAT entries that an earlier SYN created. */
+    static final long REUSED = 1L << 25;
+
+    /** In the mark of an entry of the connection table: the client's last packet at this switch was a SYN. */
+    static final long SYN_SEEN = 1L << 26;
 
     static final long KNOWN_MEMBER = KNOWN | ConntrackFlows.MEMBER;
 

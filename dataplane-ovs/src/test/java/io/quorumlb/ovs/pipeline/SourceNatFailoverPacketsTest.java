@@ -15,10 +15,12 @@ import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.connection.StoredEntry;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.OvsDatapath;
+import io.quorumlb.ovs.packet.TransportFrame;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.testbed.FlatFixture;
@@ -26,6 +28,7 @@ import io.quorumlb.ovs.testbed.FlatHost;
 import io.quorumlb.ovs.testbed.FlatHost.Greeting;
 import io.quorumlb.ovs.testbed.FlatNetwork;
 import io.quorumlb.ovs.testbed.FlatNode;
+import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.ovs.testbed.TrackingFixture;
 import io.quorumlb.testing.Namespace;
 import java.io.IOException;
@@ -233,6 +236,77 @@ public class SourceNatFailoverPacketsTest {
             net.client().reset(next.greeting());
             awaitEverywhere(next.port(), entry -> entry.is(ConnectionEntry.CLOSED));
         }
+    }
+
+    /** Node 1 sees the member's FIN, and the client's only as a copy. */
+    @ParameterizedTest
+    @EnumSource
+    void reusedClientPortInheritsNoTimeoutFromAConnectionThatClosedElsewhere(IpFamily tested) throws DatapathException {
+        family = tested;
+        serve(pool(1));
+        ConntrackZones zones = intent(1, List.of(), List.of()).zones();
+        for (int expired : new int[] {0, zones.clientSide(), zones.memberSide()}) {
+            net.node(1).ovs().appctl("dpctl/flush-conntrack");
+            Connection first = connect(net.client(), 80);
+            awaitEverywhere(first.port(), entry -> true);
+            steer(2, 1);
+            first.server().hangUp(first.greeting());
+            net.client().finish(first.greeting());
+            awaitEverywhere(first.port(), entry -> entry.is(ConnectionEntry.CLOSED));
+            net.client().reset(first.greeting());
+            steer(1, 1);
+            if (expired != 0) {
+                net.node(1).ovs().appctl("dpctl/flush-conntrack", "zone=" + expired);
+            }
+
+            Connection next = connect(net.client(), 80, first.port());
+            assertEquals(FlatHost.OK, next.echo(100));
+            for (int zone : new int[] {zones.clientSide(), zones.memberSide()}) {
+                String entry = net.node(1).ovs().appctl("dpctl/dump-conntrack", "-s", "zone=" + zone);
+                // Linux resynchronizes its entries with the new handshake, and keeps the host's default timeouts.
+                String lasting = PrivateSwitch.onKernel() ? "ESTABLISHED" : "timeout=86\\d{3}";
+                assertTrue(Pattern.compile(lasting).matcher(entry).find(), entry);
+            }
+            net.client().reset(next.greeting());
+            awaitEverywhere(next.port(), entry -> entry.is(ConnectionEntry.CLOSED));
+        }
+    }
+
+    @Test
+    void duplicateSynBreaksNoConnection() throws DatapathException {
+        serve(pool(1));
+        Connection open = connect(net.client(), 80);
+        awaitEverywhere(open.port(), entry -> true);
+        for (int node : new int[] {1, 2, 2, 1}) {
+            steer(node, 1);
+            net.client()
+                    .send(new TransportFrame(
+                                    FlatFixture.nodeMac(node),
+                                    FlatFixture.clientMac(),
+                                    FlatFixture.client(family),
+                                    vip(),
+                                    Protocol.TCP.number(),
+                                    open.port(),
+                                    80)
+                            .bytes());
+            assertEquals(FlatHost.OK, open.serverSpeaks(), "through node " + node);
+            assertEquals(FlatHost.OK, open.echo(100), "through node " + node);
+        }
+    }
+
+    @Test
+    void retransmittedSynReplacesACopyWhoseEndWasMissed() throws DatapathException {
+        serve(pool(1));
+        Connection first = connect(net.client(), 80);
+        ConnectionEntry stale = await(2, first.port(), entry -> true);
+        net.client().reset(first.greeting());
+        awaitEverywhere(first.port(), entry -> entry.is(ConnectionEntry.CLOSED));
+        table(2).receive(TrackingFixture.TAG, CopyKind.OPEN, List.of(stale));
+        await(2, first.port(), entry -> !entry.is(ConnectionEntry.CLOSED));
+        steer(2, 1);
+        Connection next = connect(net.client(), 80, first.port());
+        assertEquals(gateway(family, 2), next.greeting().client());
+        assertEquals(FlatHost.OK, next.echo(100));
     }
 
     @Test

@@ -100,6 +100,10 @@ public final class FlatFixture {
         return mac(NODES + node);
     }
 
+    public static MacAddress clientMac() {
+        return mac(CLIENT);
+    }
+
     public static IpAddress member(IpFamily family, int member) {
         return address(family, member == FAR_MEMBER ? FAR_MEMBERS : LINK, MEMBERS + member);
     }

@@ -113,6 +113,11 @@ public final class FlatHost implements AutoCloseable {
         succeed("abort", connection.clientPort());
     }
 
+    /** As the server of a connection, sends a FIN. */
+    public void hangUp(Greeting connection) {
+        succeed("hangup", connection.clientPort());
+    }
+
     /** Resets a connection. */
     public void reset(Greeting connection) {
         succeed("close", connection.id());

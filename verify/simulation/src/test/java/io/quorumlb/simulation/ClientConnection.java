@@ -12,8 +12,6 @@ import io.quorumlb.simulated.ovs.Verdict;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
 
 /**
  * The packets of one TCP connection or UDP flow. It sends them through the switches and tells whether both ends would
@@ -65,7 +63,6 @@ final class ClientConnection {
     private final Exclusions exclusions;
     private final Deque<Sent> recent = new ArrayDeque<>();
     private Optional<Socket> socket = Optional.empty();
-    private final SortedSet<NodeId> passed = new TreeSet<>();
     private Optional<SimNode> synNode = Optional.empty();
     private boolean passedCutOffNode;
 
@@ -82,11 +79,6 @@ final class ClientConnection {
 
     boolean passedCutOffNode() {
         return passedCutOffNode;
-    }
-
-    /** Returns true if a node may keep NAT entries of this connection that have seen only a part of its end. */
-    boolean leavesStaleTranslation() {
-        return passed.size() > 1 && hasSourceNat();
     }
 
     /** Returns true if the last packet reached another node than the one that translated the SYN's source. */
@@ -161,10 +153,7 @@ final class ClientConnection {
     }
 
     private Verdict carry(SimNode node, Packet packet) {
-        return world.lan.carry(node, packet, next -> {
-            passed.add(next.id);
-            passedCutOffNode |= exclusions.isCutOff(next);
-        });
+        return world.lan.carry(node, packet, next -> passedCutOffNode |= exclusions.isCutOff(next));
     }
 
     private static Fate undelivered(SimNode node, Verdict verdict) {

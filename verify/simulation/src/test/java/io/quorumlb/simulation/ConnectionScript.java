@@ -185,10 +185,7 @@ final class ConnectionScript {
             world.scheduler.after(MEMBER_DELAY, () -> closeWith(packets.subList(1, packets.size())));
         } else {
             endIntact();
-            // A documented limitation of source NAT: the next connection would inherit the short timeout.
-            if (!connection.leavesStaleTranslation()) {
-                traffic.onPortFree(connection.tuple);
-            }
+            traffic.onPortFree(connection.tuple);
         }
     }
 

@@ -106,7 +106,7 @@ public final class SimulatedConntrack {
      * @param onCommit executes the nested actions
      */
     void track(Action.Conntrack action, int zone, long[] fields, Runnable onCommit) {
-        Key key = Key.of(zone, fields);
+        Key key = keyOnArrival(zone, fields);
         int flags = (int) fields[FieldIndex.of(Field.TCP_FLAGS)];
         clear(fields);
         Optional<Entry> found = find(key);
@@ -150,6 +150,18 @@ public final class SimulatedConntrack {
             write(reply ? entry.original.reversed() : entry.translated, fields);
             fields[STATE] |= (entry.side == Nat.Side.SOURCE) != reply ? SOURCE_TRANSLATED : DESTINATION_TRANSLATED;
         }
+    }
+
+    /** Returns the key that a packet had before an entry of this zone translated it. */
+    private Key keyOnArrival(int zone, long[] fields) {
+        Key key = Key.of(zone, fields);
+        if ((fields[STATE] & (SOURCE_TRANSLATED | DESTINATION_TRANSLATED)) == 0) {
+            return key;
+        }
+        return find(key.reversed())
+                .filter(entry -> entry.side != Nat.Side.NONE)
+                .map(entry -> key.equals(entry.translated) ? entry.original : entry.translated.reversed())
+                .orElse(key);
     }
 
     /** Returns the TCP and UDP entries of a zone, oldest first; the client is the end that created the entry. */
