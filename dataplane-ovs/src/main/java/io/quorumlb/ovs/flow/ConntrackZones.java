@@ -29,7 +29,7 @@ public sealed interface ConntrackZones {
         return announced() + 1;
     }
 
-    /** Returns the zone of the established connections and UDP flows on a shared member port. */
+    /** Returns the zone of the reply entries of shared member ports, for established connections and UDP flows. */
     default int established() {
         return announced() + 2;
     }
@@ -47,17 +47,12 @@ public sealed interface ConntrackZones {
         return clientSide() - 2;
     }
 
-    /** Returns the zone of the connection table's entries for replies from shared member ports, which each switch derives. */
-    default int replies() {
-        return clientSide() - 3;
-    }
-
     /**
      * Returns the zones of the connection table, which are consecutive and aligned to their number. The userspace
      * datapath stops forwarding while it lists a zone, so it gets many small ones. Linux lists all zones at once.
      */
     default List<Integer> table(DatapathType datapath) {
-        int first = (replies() - SHARDS) / SHARDS * SHARDS;
+        int first = (admitted() - SHARDS) / SHARDS * SHARDS;
         return IntStream.range(first, first + (datapath == DatapathType.NETDEV ? SHARDS : 1))
                 .boxed()
                 .toList();
@@ -65,14 +60,14 @@ public sealed interface ConntrackZones {
 
     /** Returns the zones whose entries must last for the pools' idle timeouts. */
     default List<Integer> connections(DatapathType datapath) {
-        return Stream.concat(table(datapath).stream(), Stream.of(replies(), established(), memberSide(), clientSide()))
+        return Stream.concat(table(datapath).stream(), Stream.of(established(), memberSide(), clientSide()))
                 .toList();
     }
 
     /** Returns the zones that are reserved for the alignment of the table and hold no entries. */
     default List<Integer> spare() {
         List<Integer> used = table(DatapathType.NETDEV);
-        return IntStream.range(replies() - 2 * SHARDS + 1, replies())
+        return IntStream.range(admitted() - 2 * SHARDS, admitted())
                 .boxed()
                 .filter(zone -> !used.contains(zone))
                 .toList();

@@ -99,8 +99,9 @@ final class ConntrackZoneControl {
             configure(control, limits(acquired));
         }
         for (int zone : without(acquired, clean)) {
-            // On the kernel datapath, source NAT connections outlive a restart of the switch and the controller.
-            if (!isSourceNat(zone) && !holdsTable(zone, after)) {
+            // On the kernel datapath, NAT entries and reply entries outlive a restart of the switch.
+            boolean holdsReplies = zone == zones.established() && after.contains(TABLE);
+            if (!isSourceNat(zone) && !holdsReplies && !holdsTable(zone, after)) {
                 flows.flushZone(zone);
             }
             clean.add(zone);
@@ -119,9 +120,7 @@ final class ConntrackZoneControl {
     /** Without a configured range, a few high pool IDs share their zones with the table. */
     private boolean holdsTable(int zone, SortedSet<Integer> inUse) {
         return zone == TABLE
-                || (inUse.contains(TABLE)
-                        && (zone == zones.replies()
-                                || zones.table(DatapathType.NETDEV).contains(zone)));
+                || (inUse.contains(TABLE) && zones.table(DatapathType.NETDEV).contains(zone));
     }
 
     /** Flushes the zones that a committed change has released. */
@@ -222,7 +221,6 @@ final class ConntrackZoneControl {
         for (int zone : acquired) {
             if (zone == TABLE) {
                 zones.table(DatapathType.NETDEV).forEach(shard -> limits.put(shard, TrackedConnections.SHARD_MAX));
-                limits.put(zones.replies(), TrackedConnections.TABLE_MAX);
             } else if (zone == zones.memberSide()) {
                 // It also holds the reply entries of the other nodes' connections.
                 limits.put(zone, TrackedConnections.SOURCE_NAT_MAX + TrackedConnections.TABLE_MAX);

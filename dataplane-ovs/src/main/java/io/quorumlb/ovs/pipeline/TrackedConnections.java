@@ -81,7 +81,7 @@ public record TrackedConnections(
             long count = Long.parseLong(line.group(3));
             counts.put(zone, count);
             capacity += shards.contains(zone) ? limit : 0;
-            if (limit > 0 && (shards.contains(zone) || zone == zones.replies())) {
+            if (limit > 0 && (shards.contains(zone) || zone == zones.established())) {
                 fullest = Math.max(fullest, (double) count / limit);
             }
         }

@@ -36,7 +36,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** A node's simulated switch, with call latency and injectable faults. */
 final class SimSwitch {
@@ -217,10 +216,10 @@ final class SimSwitch {
         return ownersRead;
     }
 
-    /** Returns the entries of the connection table, including those for replies. */
+    /** Returns the entries of the connection table. */
     List<StoredEntry> entries() {
         var zones = new ConntrackZones.ByPoolId();
-        return Stream.concat(zones.table(DatapathType.NETDEV).stream(), Stream.of(zones.replies()))
+        return zones.table(DatapathType.NETDEV).stream()
                 .flatMap(zone -> model.conntrack().entries(zone).stream())
                 .toList();
     }

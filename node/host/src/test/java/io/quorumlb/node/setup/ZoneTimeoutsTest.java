@@ -116,7 +116,7 @@ class ZoneTimeoutsTest {
         require(600);
         for (int zone : List.of(
                 ZONES.table(DatapathType.NETDEV).getFirst(),
-                ZONES.replies(),
+                ZONES.established(),
                 ZONES.memberSide(),
                 ZONES.clientSide(),
                 ZONE)) {
@@ -195,13 +195,13 @@ class ZoneTimeoutsTest {
                 ".",
                 "datapaths:netdev=@d");
         ovs.vsctl("add-zone-tp", "netdev", "zone=" + FOREIGN_ZONE, "udp_first=100");
-        ovs.vsctl("add-zone-tp", "netdev", "zone=" + ZONES.replies(), "udp_first=200");
+        ovs.vsctl("add-zone-tp", "netdev", "zone=" + ZONES.established(), "udp_first=200");
         String foreign = ovs.list("list-zone-tp", "netdev");
 
         require(600);
         assertNewFlowLasts(600, ZONE);
         String error = timeouts.error().orElse("");
-        assertTrue(error.startsWith("conntrack zones [59996] have another program's timeout policy"), error);
+        assertTrue(error.startsWith("conntrack zones [40002] have another program's timeout policy"), error);
 
         ZoneTimeouts.undo(settings).orElseThrow().action().run();
         assertEquals(foreign, ovs.list("list-zone-tp", "netdev"));
