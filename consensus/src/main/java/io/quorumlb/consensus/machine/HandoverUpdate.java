@@ -126,7 +126,7 @@ final class HandoverUpdate {
         reaching.forEach((pool, arriving) -> {
             List<Integer> order = new ArrayList<>();
             for (int id : before.listenerOrder(pool)) {
-                if (!listeners.contains(id) || (arriving.contains(id) && hasSamePorts(id))) {
+                if (!listeners.contains(id) || (arriving.contains(id) && hasSamePorts(id, pool))) {
                     order.add(id);
                     arriving.remove(id);
                 }
@@ -142,10 +142,18 @@ final class HandoverUpdate {
         pools.addAll(reaching.keySet());
     }
 
-    private boolean hasSamePorts(int listener) {
+    private boolean hasSamePorts(int listener, int pool) {
         Listener old = before.model().listeners().find(listener).orElseThrow();
         Listener now = after.model().listeners().find(listener).orElseThrow();
-        return old.vip().equals(now.vip()) && old.traffic().equals(now.traffic());
+        // A member port that is the members' own port changes no packet.
+        return old.vip().equals(now.vip())
+                && (old.traffic().equals(now.traffic())
+                        || (old.traffic().ports().equals(now.traffic().ports())
+                                && after.model().membersOf(pool).stream()
+                                        .allMatch(member -> old.traffic()
+                                                .sharesMemberPorts(
+                                                        now.traffic(),
+                                                        member.key().port()))));
     }
 
     /** Gives every pool of a group a handover if one of them needs one, and ends them if none does. */
