@@ -8,6 +8,7 @@ close VIP fin|rst                     ends them
 hangup VIP fin|rst                    has the member end them
 listen VIP                            each receives "push" without sending first
 unreachable VIP                       sends an ICMP error about a packet from the VIP on each
+stray VIP OTHER-VIP                   sends an ACK to the other VIP from the port of each
 """
 import collections
 import contextlib
@@ -92,6 +93,16 @@ def unreachable(sock):
         raw.sendto(error, (vip, 0))
 
 
+def stray(sock, vip):
+    client, port = sock.getsockname()[:2]
+    header = struct.pack("!HHIIHH", port, 80, 1, 1, 0x5010, 1024)
+    addresses = socket.inet_pton(sock.family, client) + socket.inet_pton(sock.family, vip)
+    pseudo_header = addresses + struct.pack("!HH", socket.IPPROTO_TCP, 20)
+    with socket.socket(sock.family, socket.SOCK_RAW, socket.IPPROTO_TCP) as raw:
+        raw.bind((client, 0))
+        raw.sendto(header + checksum(pseudo_header + header) + bytes(2), (vip, 0))
+
+
 for line in sys.stdin:
     order, *words = line.split()
     if order == "open":
@@ -107,6 +118,8 @@ for line in sys.stdin:
     elif order in ("listen", "unreachable"):
         action = listen if order == "listen" else unreachable
         bad = sum(failed(lambda sock=sock: action(sock)) for sock in kept[words[0]])
+    elif order == "stray":
+        bad = sum(failed(lambda sock=sock: stray(sock, words[1])) for sock in kept[words[0]])
     elif order == "hangup":
         bad = sum(failed(lambda sock=sock: hang_up(sock, words[1])) for sock in kept.pop(words[0], []))
     else:

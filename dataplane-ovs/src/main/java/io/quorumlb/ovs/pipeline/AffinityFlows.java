@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * new or changed entry to the peers. All of them are subroutines.
  */
 final class AffinityFlows {
-    /** Leaves most of the copies' meter to connections, even in a flood of new sources. */
+    /** Leaves most of the copy meter's rate to connections, even in a flood of new sources. */
     static final Meter METER = new Meter(0x5162, 10_000, 2_000);
 
     /** The packet has passed these tables. */

@@ -92,6 +92,9 @@ final class ConnectionState {
     /** Only writes the mark and the label. */
     static final long MARK = 1 << 21;
 
+    /** Without {@link #WRITE}: establishes and copies the entry if {@link PipelineTable#ADOPTION} allows it. */
+    static final long ADOPT = 1 << 22;
+
     static final int COPY_OFFSET = 24;
     static final long COPY_KIND = 0xffL << COPY_OFFSET;
 

@@ -40,6 +40,9 @@ final class CopyFlows {
     /** Limits the connections that a node copies per second. The sweep repeats the others. */
     static final Meter METER = new Meter(0x5161, 50_000, 10_000);
 
+    /** Limits the copies of SYNs separately, so that a flood does not displace those of established connections. */
+    static final Meter SYN_METER = new Meter(0x5163, 50_000, 10_000);
+
     private static final int ETH_TYPE_NSH = 0x894f;
     private static final int ACCEPT = 1020;
 
@@ -83,8 +86,7 @@ final class CopyFlows {
         if (replication.receivers().isEmpty()) {
             return;
         }
-        List<Action> actions = new ArrayList<>(List.of(new Action.ToMeter(METER.id())));
-        actions.addAll(LABEL_TO_ETHERNET);
+        List<Action> actions = new ArrayList<>(LABEL_TO_ETHERNET);
         actions.add(new Action.Encap(Action.Header.NSH));
         actions.addAll(MEMBER_AND_KIND_TO_NSH);
         actions.addAll(LABEL_TO_NSH);
@@ -99,12 +101,19 @@ final class CopyFlows {
             actions.add(new Action.Output(peer.port()));
         }
         flows.add(PipelineTable.SEND_COPY, 110, OPERATION.off(COPY_KIND).match(), ConnectionState.sharedCookie());
+        send(105, ConnectionState.is(CopyKind.SYN).match(), SYN_METER, actions, flows);
+        send(100, Match.of(), METER, actions, flows);
+    }
+
+    private static void send(int priority, Match match, Meter meter, List<Action> actions, FlowList flows) {
+        Action metered =
+                new ActionList(new Action.ToMeter(meter.id())).then(actions).cloned();
         flows.add(
                 PipelineTable.SEND_COPY,
-                100,
-                Match.of(),
+                priority,
+                match,
                 Cookie.of(Cookie.Kind.COPY, 0, 0),
-                Instruction.ApplyActions.of(new Action.Clone(actions)));
+                Instruction.ApplyActions.of(metered));
     }
 
     private static void addReceiver(Replication replication, FlowList flows) {

@@ -122,6 +122,7 @@ public enum DropCause {
                             REPLY_STORE,
                             SUPERSEDE,
                             REPLY_LISTENER,
+                            ADOPTION,
                             TTL,
                             RETURN_EGRESS,
                             ECHO,

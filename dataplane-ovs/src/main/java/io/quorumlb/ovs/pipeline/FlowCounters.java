@@ -98,11 +98,14 @@ public final class FlowCounters {
                 new FlowCounterKey.Dropped(DropCause.RATE_LIMIT, PipelineTable.CONNECTION_RATE.id(), pool, 0),
                 increase(dropped(meters.get(meter)), dropped(snapshot.meters().get(meter))),
                 PacketCount::plus));
-        InstalledMeter copies = snapshot.otherMeters().get(CopyFlows.METER.id());
-        if (copies != null) {
-            increases.put(
-                    new FlowCounterKey.Copies(CopyEvent.DROPPED),
-                    increase(dropped(meters.get(CopyFlows.METER.id())), dropped(copies)));
+        for (int meter : List.of(CopyFlows.METER.id(), CopyFlows.SYN_METER.id())) {
+            InstalledMeter copies = snapshot.otherMeters().get(meter);
+            if (copies != null) {
+                increases.merge(
+                        new FlowCounterKey.Copies(CopyEvent.DROPPED),
+                        increase(dropped(meters.get(meter)), dropped(copies)),
+                        PacketCount::plus);
+            }
         }
     }
 

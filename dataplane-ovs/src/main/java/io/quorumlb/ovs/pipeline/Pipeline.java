@@ -165,6 +165,7 @@ public final class Pipeline {
             if (intent.replication().isPresent()) {
                 ReplyEntryFlows.addShared(intent, flows);
                 ReplyListenerFlows.addShared(intent, flows);
+                AdoptionFlows.addShared(intent.zones(), flows);
             }
         }
     }

@@ -135,6 +135,8 @@ public enum PipelineTable {
     SUPERSEDE(102),
     /** Finds the listener of a reply from a shared member port. */
     REPLY_LISTENER(103),
+    /** Decides whether an ACK without an entry, to a shared member port, gets one. */
+    ADOPTION(104),
     /** Subroutine: chooses between a client's recorded member and the slot's owner. */
     CLIENT_CHOICE(105),
     /** Subroutine: loads a client's recorded member. The switch learns all of its flows. */

@@ -38,6 +38,9 @@ final class ReplyEntryFlows {
     /** The bits of a reply entry's mark that hold the listener ID. */
     static final int LISTENER_BITS = Short.SIZE;
 
+    /** The mask of those bits. */
+    static final long LISTENER = (1 << LISTENER_BITS) - 1;
+
     private static final long COOKIE = Cookie.of(Cookie.Kind.SHARED_PORT, 0, 0);
     private static final int TRACKED = ConntrackFlows.TRACKED;
 
@@ -154,6 +157,7 @@ final class ReplyEntryFlows {
                 cookie,
                 new Instruction.ApplyActions(toMember),
                 Pipeline.goTo(PipelineTable.REPLY_STORE));
+        AdoptionFlows.add(listener, requests, cookie, flows);
         // A member has one connection per client port. The entry of an earlier one, to another listener, must be
         // closed: the sweep would repeat it, and thereby overwrite the reply entry.
         flows.add(

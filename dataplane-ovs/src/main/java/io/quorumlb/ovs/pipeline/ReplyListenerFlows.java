@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
 import static io.quorumlb.ovs.pipeline.ConnectionState.CLOSED;
+import static io.quorumlb.ovs.pipeline.ReplyEntryFlows.LISTENER;
 
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
@@ -26,7 +27,6 @@ final class ReplyListenerFlows {
     /** In a handshake entry's mark: the member has sent its SYN-ACK, so it has no older connection from that port. */
     private static final long ACCEPTED = 1 << 25;
 
-    private static final long LISTENER = (1 << ReplyEntryFlows.LISTENER_BITS) - 1;
     private static final Action LOAD = new Action.Move(Field.CT_MARK, 0, Field.REG3, 0, ReplyEntryFlows.LISTENER_BITS);
     private static final Action TRANSLATE = ConnectionState.call(PipelineTable.ANSWERING_VIP);
 

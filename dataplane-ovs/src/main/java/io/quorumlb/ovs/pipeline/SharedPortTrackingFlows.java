@@ -51,6 +51,10 @@ final class SharedPortTrackingFlows {
                     SHARED.on(KNOWN | ESTABLISHED).in(TcpFlags.syn(family)),
                     FLAGS.off(ESTABLISHED).set(),
                     write(MARK));
+            decision.addPrevious(
+                    47,
+                    SHARED.in(TcpFlags.plainAck(family)).with(Field.CT_MARK, 0),
+                    OPERATION.on(ConnectionState.ADOPT).set());
             for (Match end : TcpFlags.finOrRst(family)) {
                 decision.addPrevious(
                         45,

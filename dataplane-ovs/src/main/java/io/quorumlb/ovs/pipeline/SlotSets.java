@@ -68,7 +68,12 @@ public final class SlotSets {
     /** Returns all meters that our flows may use. */
     public static List<Meter> meters() {
         return Stream.concat(
-                        Stream.of(REJECT_METER, SourceNatFlows.RELEASE_METER, CopyFlows.METER, AffinityFlows.METER),
+                        Stream.of(
+                                REJECT_METER,
+                                SourceNatFlows.RELEASE_METER,
+                                CopyFlows.METER,
+                                CopyFlows.SYN_METER,
+                                AffinityFlows.METER),
                         ResponderFlows.meters().stream())
                 .toList();
     }

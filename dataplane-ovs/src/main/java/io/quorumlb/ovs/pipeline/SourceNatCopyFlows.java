@@ -154,7 +154,7 @@ final class SourceNatCopyFlows {
 
     private void addReplyEntry(IpFamily family, Protocol transport) {
         Match packets = Headers.transport(family, transport);
-        ActionList entry = new ActionList(SourceNatState.reverse(family, transport))
+        ActionList entry = new ActionList(HeaderStack.reverse(family, transport))
                 .then(
                         new Action.Pop(MEMBER),
                         new Action.Pop(LABEL),

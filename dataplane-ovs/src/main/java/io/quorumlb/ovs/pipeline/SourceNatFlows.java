@@ -266,7 +266,7 @@ public final class SourceNatFlows implements ForwardingFlows {
      */
     private void addFirstDatagramCheck(IpFamily family) {
         Match udp = Headers.transport(family, Protocol.UDP);
-        List<Action> pop = SourceNatState.popHeaders(family, Protocol.UDP);
+        List<Action> pop = HeaderStack.pop(family, Protocol.UDP);
         flows.add(
                 PipelineTable.MEMBER,
                 200,
@@ -288,7 +288,7 @@ public final class SourceNatFlows implements ForwardingFlows {
                 120,
                 Stage.COPY_QUEUED.of(udp),
                 COOKIE,
-                new ActionList(SourceNatState.pushHeaders(family, Protocol.UDP))
+                new ActionList(HeaderStack.push(family, Protocol.UDP))
                         .then(pop)
                         .then(Stage.FORKED.set(), new Action.Conntrack(clientSide, PipelineTable.PORT_CHECK.id()))
                         .apply());

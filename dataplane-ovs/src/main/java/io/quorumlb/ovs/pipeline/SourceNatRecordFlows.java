@@ -39,7 +39,7 @@ final class SourceNatRecordFlows {
     /** Returns the actions after which the packet's translation is recorded. */
     static List<Action> begin(IpFamily family, Protocol transport) {
         return new ActionList(PATH.on(RECORD).set())
-                .then(SourceNatState.pushHeaders(family, transport))
+                .then(HeaderStack.push(family, transport))
                 .actions();
     }
 
@@ -111,7 +111,7 @@ final class SourceNatRecordFlows {
                                         new Action.SetField(LABEL, 0, source(source), 0, SOURCE),
                                         toLabel(Headers.sourcePort(transport), ConnectionEntry.SOURCE_PORT_OFFSET),
                                         toLabel(Field.ETH_SRC, ConnectionEntry.CLIENT_MAC_OFFSET))
-                                .then(SourceNatState.popHeaders(family, transport))
+                                .then(HeaderStack.pop(family, transport))
                                 .apply(),
                         goTo(PipelineTable.NEW_ENTRY));
             }

@@ -189,7 +189,7 @@ final class SourceNatReplyFlows {
                 PipelineTable.MEMBER_RESET,
                 100,
                 SourceNatState.marked(reset, ConnectionState.ESTABLISHED, ConnectionState.CLOSED),
-                new ActionList(SourceNatState.reverse(family, Protocol.TCP)).then(SourceNatRecordFlows.close()),
+                new ActionList(HeaderStack.reverse(family, Protocol.TCP)).then(SourceNatRecordFlows.close()),
                 flows);
     }
 

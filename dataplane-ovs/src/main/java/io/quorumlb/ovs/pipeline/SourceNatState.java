@@ -197,35 +197,6 @@ final class SourceNatState {
         return new Action.SetField(Field.REG1, 0, Field.REG1.fullMask() & (-1L << (severalSources ? BUCKET_BITS : 0)));
     }
 
-    /** Returns the actions that save the addresses and ports. The stack outlives a recirculation. */
-    static List<Action> pushHeaders(IpFamily family, Protocol transport) {
-        return headers(family, transport).stream().<Action>map(Action.Push::new).toList();
-    }
-
-    /** Undoes {@link #pushHeaders} and every translation since. */
-    static List<Action> popHeaders(IpFamily family, Protocol transport) {
-        return headers(family, transport).reversed().stream()
-                .<Action>map(Action.Pop::new)
-                .toList();
-    }
-
-    /** Returns the actions that exchange the source and the destination. */
-    static List<Action> reverse(IpFamily family, Protocol transport) {
-        return new ActionList()
-                .then(pushHeaders(family, transport))
-                .then(new Action.Pop(Headers.sourcePort(transport)), new Action.Pop(Headers.destinationPort(transport)))
-                .then(new Action.Pop(Headers.source(family)), new Action.Pop(Headers.destination(family)))
-                .actions();
-    }
-
-    private static List<Field> headers(IpFamily family, Protocol transport) {
-        return List.of(
-                Headers.source(family),
-                Headers.destination(family),
-                Headers.sourcePort(transport),
-                Headers.destinationPort(transport));
-    }
-
     /** Returns a segment's own source addresses of one family. */
     static List<IpAddress> sources(SwitchIntent.SegmentPort segment, IpFamily family) {
         return segment.sources().stream()

@@ -200,14 +200,57 @@ public class ReplyEntryPacketsTest {
         talk(1, 2);
     }
 
+    @ParameterizedTest
+    @EnumSource(IpFamily.class)
+    void strayAckToTheOtherVipTakesNoReplyEntry(IpFamily tested) throws Exception {
+        family = tested;
+        serve(listeners(1, 2), idle(reweighted(pool(), SLOTS, 0, 10)));
+        for (int vip : TwoNodes.BOTH) {
+            open("tcp", vip, freshPorts());
+            await(() -> lastingReplyEntries(2) == (long) vip * COUNT);
+            run("stray %s " + vip(3 - vip), vip);
+            talk(vip);
+        }
+        pushTo(1, 2);
+    }
+
+    @Test
+    void synsLeaveTheCopyMeterToEstablishedConnections() throws Exception {
+        List<ServedListener> listeners = new ArrayList<>(listeners(1, 2));
+        listeners.addAll(listenersToAClosedPort());
+        serve(listeners, idle(pool()));
+        int burst = 4 * COUNT;
+        replyThrough(1);
+        lab.ovs(1)
+                .ofctl(
+                        "mod-meter",
+                        "meter=%d,pktps,burst,band=type=drop,rate=1,burst_size=%d"
+                                .formatted(CopyFlows.METER.id(), burst));
+        try {
+            for (int syn = 0; syn < burst; syn++) {
+                run("refused tcp %s 81", 2);
+            }
+            open("tcp", 2, freshPorts());
+            await(() -> entries(2).size() == COUNT);
+        } finally {
+            lab.ovs(1).ofctl("del-meters", "meter=" + CopyFlows.METER.id());
+        }
+    }
+
+    /** On the kernel datapath, a restart of the switch loses the flows and keeps the entries. */
+    @Test
+    void replyEntriesOutliveTheFlows() throws Exception {
+        serve(listeners(1, 2), idle(pool()));
+        open("tcp", 2, freshPorts());
+        await(() -> lastingReplyEntries(2) == COUNT);
+        TwoNodes.BOTH.forEach(node -> lab.ovs(node).ofctl("del-flows"));
+        serve(listeners(1, 2), idle(pool()));
+        pushTo(2);
+    }
+
     @Test
     void refusalComesFromTheVipThatWasCalled() throws Exception {
-        var closedPort = new Traffic.Ports(Protocol.TCP, new PortRange(81, 81), OptionalInt.of(9999));
-        serve(
-                TwoNodes.BOTH.stream()
-                        .map(vip -> TestIntents.listener(vip, POOL, vip(vip), closedPort))
-                        .toList(),
-                idle(pool()));
+        serve(listenersToAClosedPort(), idle(pool()));
         for (int attempt = 0; attempt < COUNT; attempt++) {
             run("refused tcp %s 81", 1 + attempt % 2);
         }
@@ -374,6 +417,13 @@ public class ReplyEntryPacketsTest {
             listeners.add(listener(vip, POOL, Protocol.UDP));
         }
         return listeners;
+    }
+
+    private List<ServedListener> listenersToAClosedPort() {
+        var closedPort = new Traffic.Ports(Protocol.TCP, new PortRange(81, 81), OptionalInt.of(9999));
+        return TwoNodes.BOTH.stream()
+                .map(vip -> TestIntents.listener(20 + vip, POOL, vip(vip), closedPort))
+                .toList();
     }
 
     private void serve(List<ServedListener> listeners, ServedPool... pools) throws Exception {

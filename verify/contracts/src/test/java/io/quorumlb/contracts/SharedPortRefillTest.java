@@ -51,6 +51,25 @@ class SharedPortRefillTest {
         assertEquals(Optional.of(vip(2)), replySource());
     }
 
+    @Test
+    void ackWithoutAnEntryTakesAnotherListenersReplyEntryOnlyAfterItsHandshake() throws DatapathException {
+        install(false);
+        model.forward(request(1).established());
+        model.forward(request(2).established());
+        assertEquals(Optional.of(vip(1)), replySource());
+
+        model.forward(request(2));
+        // The copy of a SYN leaves only the handshake entry.
+        model.connections().delete(List.of(closed(2)));
+        model.forward(request(2).established());
+        assertEquals(Optional.of(vip(2)), replySource());
+    }
+
+    private static Packet request(int listener) {
+        return Packet.tcp(
+                PORT, FlatFixture.mac(1), nodeMac(1), FlatFixture.farClient(IPV4), CLIENT_PORT, vip(listener), 80);
+    }
+
     private static IpAddress vip(int listener) {
         return FlatFixture.vip(IPV4, listener);
     }
@@ -68,7 +87,11 @@ class SharedPortRefillTest {
     }
 
     private void restoreClosed(int listener) throws DatapathException {
-        var entry = new ConnectionEntry(
+        model.connections().restore(TrackingFixture.TAG, List.of(closed(listener)));
+    }
+
+    private static ConnectionEntry closed(int listener) {
+        return new ConnectionEntry(
                 Protocol.TCP,
                 FlatFixture.farClient(IPV4),
                 CLIENT_PORT,
@@ -77,7 +100,6 @@ class SharedPortRefillTest {
                 ConnectionEntry.ESTABLISHED | ConnectionEntry.CLOSED | (10 * POOL + 1),
                 0,
                 POOL << ConnectionEntry.POOL_OFFSET | listener);
-        model.connections().restore(TrackingFixture.TAG, List.of(entry));
     }
 
     private Optional<IpAddress> replySource() {
