@@ -111,7 +111,7 @@ final class ProtocolsIT {
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({"WEB2, fd00:99::77, [fd00:20::9]:80, IPV6", "WEB6, 10.99.0.77, 10.20.0.9:80, IPV4"})
+    @CsvSource({"WEB2, fd00:99::77, [fd00:20::9]:80, IPv6", "WEB6, 10.99.0.77, 10.20.0.9:80, IPv4"})
     void mixedVersionsOfIpAreRefused(LabPool pool, String vip, String member, String family, Lab lab) {
         ScratchObjects setup = new ScratchObjects(lab);
         Container.Output listener =
