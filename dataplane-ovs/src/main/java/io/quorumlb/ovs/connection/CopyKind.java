@@ -10,7 +10,7 @@ public enum CopyKind {
     RESTORE(3),
     /** The sender has recorded a member for a client. The copy replaces the client entry and restarts its timeout. */
     CLIENT(4),
-    /** A client has sent a SYN to a shared member port. The copy only tells which listener the reply belongs to. */
+    /** A client has sent a SYN to a shared member port. The copy only identifies the listener of the reply. */
     SYN(5),
     /** The client has sent its FIN, but may still be receiving. The copy only creates a missing entry, as closed. */
     RESTORE_CLOSED(6);

@@ -113,7 +113,7 @@ public final class ConnectionSweeper {
         repeated.addAndGet(decision.repeat().size());
     }
 
-    /** The switch always rests for as long as it has listed, even if UDP copies expire as a result. */
+    /** The pause always lasts as long as the listing, even if UDP copies expire as a result. */
     private Duration delay(Duration listing, Duration elapsed) {
         Duration periodMax = parts.stream().anyMatch(Part::urgent) ? Sweep.URGENT_PERIOD : PERIOD_MAX;
         long share = Math.clamp(

@@ -141,7 +141,7 @@ final class OvsConnectionTable implements ConnectionTable {
         return Arrays.equals(bytes, new byte[bytes.length]);
     }
 
-    /** After each batch the switch rests for as long as it has worked, and until the interval has passed. */
+    /** Pauses after each batch for as long as the batch took, and until the interval has passed. */
     private void execute(
             List<ConnectionEntry> entries,
             Duration interval,

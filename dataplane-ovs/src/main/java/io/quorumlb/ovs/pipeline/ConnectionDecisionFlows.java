@@ -68,7 +68,7 @@ final class ConnectionDecisionFlows {
         return new Action[] {FLAGS.on(ESTABLISHED | CARRIED).set(), write(ESTABLISH, CopyKind.OPEN)};
     }
 
-    /** A repeated SYN follows the first one. A SYN is not copied, so a flood does not reach the peers. */
+    /** A repeated SYN follows the first one. Its entry is not copied, so a flood fills no peer's table. */
     private void addSyn(DatapathType datapath, Match syn) {
         add(150, FLAGS.on(KNOWN).in(syn));
         add(140, syn.with(MEMBER, 0));

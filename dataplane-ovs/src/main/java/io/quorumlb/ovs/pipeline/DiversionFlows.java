@@ -62,7 +62,7 @@ final class DiversionFlows {
                 200,
                 Match.of().with(MEMBER, 0),
                 cookie,
-                Instruction.ApplyActions.of(RouteFlows.refuse()));
+                Instruction.ApplyActions.of(RouteFlows.dropOrReject()));
         flows.add(PipelineTable.DIVERSION, 10, Match.of(), cookie, forward());
         // The member has left the pool, or the entry belongs to another listener.
         flows.add(PipelineTable.MEMBER, 10, FLAGS.on(DIVERTED).match(), cookie, release());

@@ -29,7 +29,7 @@ public final class ErrorMemberFlows {
 
     static void addShared(FlowList flows) {
         long cookie = Cookie.of(Cookie.Kind.ERROR_MEMBER, 0, 0);
-        // Needs no meter, because the error has passed one on its first way to the controller.
+        // Needs no meter, because the error was metered when it first went to the controller.
         flows.add(
                 PipelineTable.ERROR_MEMBER,
                 100,

@@ -11,7 +11,7 @@ import io.quorumlb.ovs.flow.Match;
  * @param mask the bits that are set or clear
  */
 record RegisterFlags(Field register, long value, long mask) {
-    /** Returns the flags that say nothing about a register. */
+    /** Returns the flags that leave all bits of a register unspecified. */
     static RegisterFlags of(Field register) {
         return new RegisterFlags(register, 0, 0);
     }

@@ -65,11 +65,11 @@ final class RouteFlows {
                 FLAGS.off(INTERCEPT).set(),
                 call(PipelineTable.MEMBER));
         track(flows, 10, Match.of());
-        add(flows, PipelineTable.MEMBER, 290, Match.of().with(MEMBER, 0), refuse());
+        add(flows, PipelineTable.MEMBER, 290, Match.of().with(MEMBER, 0), dropOrReject());
     }
 
     /** Returns the actions that treat a packet without a member as its slot set does: they drop or reject it. */
-    static Action[] refuse() {
+    static Action[] dropOrReject() {
         return new Action[] {new Action.SetField(Field.REG1, NO_SLOT, NO_SLOT), call(PipelineTable.SLOTS)};
     }
 

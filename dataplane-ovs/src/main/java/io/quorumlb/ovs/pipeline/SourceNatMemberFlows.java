@@ -226,7 +226,7 @@ final class SourceNatMemberFlows {
             flows.add(
                     PipelineTable.DRAIN, DrainCounterFlows.ENDED, counted.with(Field.REG2, member.id()), counter, next);
         }
-        flows.add(PipelineTable.DRAIN, DrainCounterFlows.HEARD, Stage.HEARD.of(ofMember), counter, next);
+        flows.add(PipelineTable.DRAIN, DrainCounterFlows.HEARD, Stage.FIRST_IN_DRAIN.of(ofMember), counter, next);
         flows.add(
                 PipelineTable.DRAIN,
                 ConntrackFlows.LEAVING,
@@ -237,7 +237,7 @@ final class SourceNatMemberFlows {
                         .with(Field.REG2, member.id()),
                 Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0),
                 Instruction.ApplyActions.of(
-                        Stage.HEARD.set(),
+                        Stage.FIRST_IN_DRAIN.set(),
                         new Action.Conntrack(
                                 Action.Conntrack.ZONE_IN_REGISTER,
                                 PipelineTable.DRAIN.id(),

@@ -17,7 +17,7 @@ final class SourceNatState {
     /** The table at which a packet of a new connection continues. */
     static final Field NEXT_TABLE = Field.REG13;
 
-    /** The packet's way through the tables. The lowest byte holds its {@link Stage}. */
+    /** The packet's path through the tables. The lowest byte holds its {@link Stage}. */
     static final RegisterFlags PATH = RegisterFlags.of(Field.REG12);
 
     /** In {@link #PATH}: this switch has a client-side entry for the packet. */
@@ -81,7 +81,7 @@ final class SourceNatState {
     private static final int LABEL_PORT = 0;
     private static final int LABEL_BUCKET = 32;
 
-    /** Tells the flows of a table that a packet passes twice which pass it is. */
+    /** Identifies the pass of a packet through a table that it visits twice. */
     enum Stage {
         /** The first pass. */
         NONE(0),
@@ -100,7 +100,7 @@ final class SourceNatState {
         /** Kernel datapath: a retransmitted SYN, after the member-side lookup. */
         RETRY_CHECKED(7),
         /** The first packet of a connection since its member began to drain. */
-        HEARD(8);
+        FIRST_IN_DRAIN(8);
 
         private static final long BITS = 0xff;
 
