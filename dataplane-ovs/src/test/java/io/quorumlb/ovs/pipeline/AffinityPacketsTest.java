@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.testbed.Conditions.await;
 import static io.quorumlb.ovs.testbed.TrackingFixture.handingOver;
 import static io.quorumlb.ovs.testbed.TrackingFixture.reweighted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -41,7 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -306,8 +306,7 @@ public class AffinityPacketsTest {
     }
 
     private void via(int node) {
-        String mac = FlatFixture.nodeMac(node).toString();
-        network.router().namespace().ip("neigh", "replace", vip().toString(), "lladdr", mac, "dev", "eth0");
+        network.router().steer(vip(), node);
     }
 
     private Greeting connect(int node, int port, String member) {
@@ -338,24 +337,11 @@ public class AffinityPacketsTest {
 
     private long diverted(int node) throws DatapathException {
         network.node(node).ovs().appctl("revalidator/wait");
-        PacketCount count = FlowCounters.none()
-                .read(network.node(node).datapath().readBack(), _ -> true)
-                .totals()
-                .get(new FlowCounterKey.Older(pool));
-        return count == null ? 0 : count.packets();
+        return network.node(node).counted(new FlowCounterKey.Older(pool));
     }
 
     private void awaitEntry(int node, int member) throws Exception {
         await(() -> entries(node)
                 .equals(List.of(ConnectionEntry.ofClient(pool, FlatFixture.farClient(family), member(member)))));
-    }
-
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime()
-                + Duration.ofSeconds(20L * FlatNetwork.SLOWNESS).toNanos();
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() < deadline, "timed out");
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.testbed.Conditions.await;
 import static io.quorumlb.ovs.testbed.TrackingFixture.handingOver;
 import static io.quorumlb.ovs.testbed.TrackingFixture.reweighted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -30,14 +31,11 @@ import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.ovs.testbed.TrackingFixture;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -90,12 +88,7 @@ public class ConnectionTablePacketsTest {
     @BeforeAll
     static void start() throws IOException {
         network = new FlatNetwork(directory, 3);
-        for (int member = 1; member <= 2; member++) {
-            for (IpFamily family : IpFamily.values()) {
-                DirectFixture.addVip(network.member(member).namespace(), FlatFixture.vip(family));
-            }
-            network.member(member).serve(PORT);
-        }
+        DirectFixture.serve(network, PORT);
     }
 
     /** Their delayed ACKs would reach the next test's counters. */
@@ -437,16 +430,7 @@ public class ConnectionTablePacketsTest {
     }
 
     private void via(int node) {
-        network.client()
-                .namespace()
-                .ip(
-                        "neigh",
-                        "replace",
-                        FlatFixture.vip(family).toString(),
-                        "lladdr",
-                        FlatFixture.nodeMac(node).toString(),
-                        "dev",
-                        "eth0");
+        network.client().steer(FlatFixture.vip(family), node);
     }
 
     private Greeting openFrom(int clientPort) {
@@ -541,23 +525,6 @@ public class ConnectionTablePacketsTest {
 
     private static long counted(FlowCounterKey key) {
         network.node(1).ovs().appctl("revalidator/wait");
-        try {
-            PacketCount count = FlowCounters.none()
-                    .read(network.node(1).datapath().readBack(), _ -> true)
-                    .totals()
-                    .get(key);
-            return count == null ? 0 : count.packets();
-        } catch (DatapathException e) {
-            throw new AssertionError(e);
-        }
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime()
-                + Duration.ofSeconds(20L * FlatNetwork.SLOWNESS).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < deadline, "timed out");
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-        }
+        return network.node(1).counted(key);
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.testbed.Conditions.await;
 import static io.quorumlb.ovs.testbed.TrackingFixture.handingOver;
 import static io.quorumlb.ovs.testbed.TrackingFixture.movedFrom;
 import static io.quorumlb.ovs.testbed.TrackingFixture.reweighted;
@@ -14,6 +15,7 @@ import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.connection.PoolTracking;
+import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.OvsDatapath;
@@ -30,9 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -447,11 +447,9 @@ public class ReplyEntryPacketsTest {
     }
 
     private List<ConnectionEntry> entries(int node) throws Exception {
-        List<ConnectionEntry> entries = new ArrayList<>();
-        for (int part = table(node).parts() - 1; part >= 0; part--) {
-            table(node).read(part).forEach(stored -> entries.add(stored.entry()));
-        }
-        return entries;
+        return TrackingFixture.stored(table(node)).stream()
+                .map(StoredEntry::entry)
+                .toList();
     }
 
     /** Returns the number of reply entries that do not expire within a few minutes. */
@@ -491,13 +489,5 @@ public class ReplyEntryPacketsTest {
 
     private void run(String command, int vip) throws IOException {
         assertEquals(0, client.does(command, vip(vip)), () -> "failures of: " + command.formatted(vip(vip)));
-    }
-
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() < deadline, "the condition did not become true");
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-        }
     }
 }

@@ -23,6 +23,7 @@ import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.packet.TransportFrame;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.testbed.Conditions;
 import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.ovs.testbed.FlatHost;
 import io.quorumlb.ovs.testbed.FlatHost.Greeting;
@@ -33,13 +34,11 @@ import io.quorumlb.ovs.testbed.TrackingFixture;
 import io.quorumlb.testing.Namespace;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -512,21 +511,8 @@ public class SourceNatFailoverPacketsTest {
 
     private void steer(int requests, int replies) {
         steered = true;
-        List.of(net.client(), net.router()).forEach(host -> setNeighbour(host, vip(), requests));
-        List.of(net.member(1), net.member(2), net.router())
-                .forEach(host -> setNeighbour(host, gateway(family, 1), replies));
-    }
-
-    private static void setNeighbour(FlatHost host, IpAddress address, int node) {
-        host.namespace()
-                .ip(
-                        "neigh",
-                        "replace",
-                        address.toString(),
-                        "lladdr",
-                        FlatFixture.nodeMac(node).toString(),
-                        "dev",
-                        "eth0");
+        List.of(net.client(), net.router()).forEach(host -> host.steer(vip(), requests));
+        List.of(net.member(1), net.member(2), net.router()).forEach(host -> host.steer(gateway(family, 1), replies));
     }
 
     private Connection connect(FlatHost client, int port) {
@@ -570,24 +556,14 @@ public class SourceNatFailoverPacketsTest {
 
     private static ConnectionEntry await(int node, int clientPort, Predicate<ConnectionEntry> condition)
             throws DatapathException {
-        long deadline = System.nanoTime()
-                + Duration.ofSeconds(20L * FlatNetwork.SLOWNESS).toNanos();
-        while (true) {
-            Optional<ConnectionEntry> found = entry(node, clientPort);
-            if (found.filter(condition).isPresent()) {
-                return found.get();
-            }
-            assertTrue(System.nanoTime() < deadline, "node %d has %s for port %d".formatted(node, found, clientPort));
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-        }
+        Conditions.await(
+                () -> entry(node, clientPort).filter(condition).isPresent(),
+                () -> "node %d has %s for port %d".formatted(node, entry(node, clientPort), clientPort));
+        return entry(node, clientPort).orElseThrow();
     }
 
-    private static long counted(int node, FlowCounterKey key) throws DatapathException {
+    private static long counted(int node, FlowCounterKey key) {
         net.node(node).ovs().appctl("revalidator/purge");
-        PacketCount count = FlowCounters.none()
-                .read(net.node(node).datapath().readBack().own(), _ -> true)
-                .totals()
-                .get(key);
-        return count == null ? 0 : count.packets();
+        return net.node(node).counted(key);
     }
 }

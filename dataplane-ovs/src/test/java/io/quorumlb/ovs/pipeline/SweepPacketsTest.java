@@ -24,6 +24,7 @@ import io.quorumlb.ovs.install.ConnectionSweeper;
 import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.testbed.Conditions;
 import io.quorumlb.ovs.testbed.DirectFixture;
 import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.ovs.testbed.FlatHost;
@@ -35,13 +36,11 @@ import io.quorumlb.ovs.testbed.TrackingFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -96,12 +95,7 @@ public class SweepPacketsTest {
     @BeforeAll
     static void start() throws IOException {
         network = new FlatNetwork(directory, 2);
-        for (int member = 1; member <= 2; member++) {
-            for (IpFamily family : IpFamily.values()) {
-                DirectFixture.addVip(network.member(member).namespace(), FlatFixture.vip(family));
-            }
-            network.member(member).serve(PORT);
-        }
+        DirectFixture.serve(network, PORT);
     }
 
     @AfterAll
@@ -142,7 +136,8 @@ public class SweepPacketsTest {
         await(() -> entries(2).equals(copies));
         assertEquals(Optional.of(4L), sweeper.counts().of(POOL, Protocol.TCP));
         assertEquals(Optional.of(1L), sweeper.counts().of(POOL, Protocol.UDP));
-        await(() -> copies(1, CopyEvent.MADE) >= 5 && copies(2, CopyEvent.RECEIVED) >= 5);
+        await(() -> network.node(1).counted(new FlowCounterKey.Copies(CopyEvent.MADE)) >= 5
+                && network.node(2).counted(new FlowCounterKey.Copies(CopyEvent.RECEIVED)) >= 5);
         assertTrue(network.node(1).datapath().readBack().otherMeters().containsKey(CopyFlows.METER.id()));
         via(2);
         connections.forEach(
@@ -281,16 +276,7 @@ public class SweepPacketsTest {
     }
 
     private void via(int node) {
-        network.client()
-                .namespace()
-                .ip(
-                        "neigh",
-                        "replace",
-                        FlatFixture.vip(family).toString(),
-                        "lladdr",
-                        FlatFixture.nodeMac(node).toString(),
-                        "dev",
-                        "eth0");
+        network.client().steer(FlatFixture.vip(family), node);
     }
 
     private long nanoTime() {
@@ -309,31 +295,14 @@ public class SweepPacketsTest {
     }
 
     private static List<StoredEntry> stored(int node) throws DatapathException {
-        List<StoredEntry> found = new ArrayList<>();
-        for (int part = 0; part < table(node).parts(); part++) {
-            found.addAll(table(node).read(part));
-        }
-        return found;
+        return TrackingFixture.stored(table(node));
     }
 
     private static Set<ConnectionEntry> entries(int node) throws DatapathException {
         return stored(node).stream().map(StoredEntry::entry).collect(Collectors.toSet());
     }
 
-    private static long copies(int node, CopyEvent event) throws DatapathException {
-        return FlowCounters.none()
-                .read(network.node(node).datapath().readBack(), _ -> true)
-                .totals()
-                .getOrDefault(new FlowCounterKey.Copies(event), PacketCount.ZERO)
-                .packets();
-    }
-
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime()
-                + Duration.ofSeconds(20L * FlatNetwork.SLOWNESS).toNanos();
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() < deadline, "timed out with " + stored(1) + " and " + stored(2));
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-        }
+    private static void await(Callable<Boolean> condition) {
+        Conditions.await(condition, () -> stored(1) + " and " + stored(2));
     }
 }

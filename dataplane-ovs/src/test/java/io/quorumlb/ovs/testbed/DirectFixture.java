@@ -32,6 +32,16 @@ public final class DirectFixture {
         member.ip("address", "replace", vip.toString(), "dev", "lo");
     }
 
+    /** Lets the two members on the link serve a port at the VIPs of both families. */
+    public static void serve(FlatNetwork network, int port) {
+        for (FlatHost member : network.members().subList(0, 2)) {
+            for (IpFamily family : IpFamily.values()) {
+                addVip(member.namespace(), FlatFixture.vip(family));
+            }
+            member.serve(port);
+        }
+    }
+
     /** Adds the probe port to a node's switch. */
     public static void addProbePort(FlatNode node) {
         String name = PROBE_PORT.name();

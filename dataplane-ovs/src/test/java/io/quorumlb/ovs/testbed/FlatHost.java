@@ -155,6 +155,12 @@ public final class FlatHost implements AutoCloseable {
         succeed("send", HexFormat.of().formatHex(frame));
     }
 
+    /** Sends the packets for an address to a node, by a static neighbour entry. */
+    public void steer(IpAddress address, int node) {
+        String mac = FlatFixture.nodeMac(node).toString();
+        namespace.ip("neigh", "replace", address.toString(), "lladdr", mac, "dev", "eth0");
+    }
+
     /** Empties the neighbour table, so that the next packet resolves its destination again. */
     public void forgetNeighbours() {
         namespace.ip("neigh", "flush", "all");

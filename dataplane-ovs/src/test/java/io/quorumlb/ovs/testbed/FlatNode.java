@@ -17,6 +17,9 @@ import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.pipeline.ConnectionRateFlows;
 import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.FlowCounterKey;
+import io.quorumlb.ovs.pipeline.FlowCounters;
+import io.quorumlb.ovs.pipeline.PacketCount;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.SlotFunctions;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
@@ -100,6 +103,19 @@ public final class FlatNode implements AutoCloseable {
             DualStackLab.connected(datapath);
         }
         return datapath;
+    }
+
+    /** Returns the number of packets that the installed flows and meters have counted. */
+    public long counted(FlowCounterKey key) {
+        try {
+            return FlowCounters.none()
+                    .read(datapath().readBack(), _ -> true)
+                    .totals()
+                    .getOrDefault(key, PacketCount.ZERO)
+                    .packets();
+        } catch (DatapathException failed) {
+            throw new AssertionError(failed);
+        }
     }
 
     /** Installs an intent's flows, redirects its addresses to the switch, and checks the result by a flow dump. */

@@ -9,10 +9,14 @@ import io.quorumlb.maglev.TableMember;
 import io.quorumlb.ovs.connection.ListenerHandover;
 import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.connection.Replication;
+import io.quorumlb.ovs.connection.StoredEntry;
+import io.quorumlb.ovs.install.ConnectionTable;
+import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.TestIntents;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -45,6 +49,15 @@ public final class TrackingFixture {
                 .map(pool -> pool.with(pool.tracking().orElse(PoolTracking.IDLE)))
                 .toList();
         return FlatFixture.intent(node, listeners, tracked).with(replication(node));
+    }
+
+    /** Returns the entries of all parts of a connection table. */
+    public static List<StoredEntry> stored(ConnectionTable table) throws DatapathException {
+        List<StoredEntry> entries = new ArrayList<>();
+        for (int part = 0; part < table.parts(); part++) {
+            entries.addAll(table.read(part));
+        }
+        return entries;
     }
 
     /** Returns a pool with other weights of its members, in their order, and another slot count. */
