@@ -182,10 +182,15 @@ class TableCompletenessTest {
     }
 
     @Test
-    void rebootedNodeDelaysTheTransferWhileAPoolHasNoFlows() {
+    void rebootedNodeDelaysTheTransferWhileAPoolHasNoFlowsAndRepeatsItAfterwards() {
+        // A long check interval keeps the node in service. A return to service would repeat the transfer anyway.
+        var monitor = TestObjects.monitor(TestObjects.http("/health"), LIMIT.multipliedBy(2), SECOND, 2, 3);
+        sim.log.operator(new Command.UpdatePool("app", PoolFields.MONITOR.to(monitor)));
+        sim.run(SECOND);
         n3().ovs.flows.clear();
         sim.restartControllers(N3);
-        n3().network.neighbours().keySet().forEach(link -> n3().neighbours(link, Map::clear));
+        var neighbours = n3().network.neighbours();
+        neighbours.keySet().forEach(link -> n3().neighbours(link, Map::clear));
         n3().muted.add(NodeEffect.ResolveNeighbours.class);
         sim.run(Duration.ofSeconds(3));
         assertFalse(has(n3().ovs.flows.values(), Cookie.Kind.MARKER));
@@ -193,6 +198,15 @@ class TableCompletenessTest {
 
         // A pool that stays unserved does not block the transfer.
         sim.until(() -> !pulls(N3).isEmpty(), LIMIT);
+        sim.until(() -> status(N3) == COMPLETE, LIMIT);
+        assertEquals(1, pulls(N3).size());
+
+        // Only another transfer gives its connections their reply entries.
+        neighbours.forEach((link, macs) -> n3().neighbours(link, known -> known.putAll(macs)));
+        sim.until(() -> pulls(N3).size() == 2, LIMIT);
+        assertTrue(has(n3().ovs.flows.values(), Cookie.Kind.MARKER));
+        assertFalse(dropsUnknown(N3));
+        sim.until(() -> status(N3) == COMPLETE, LIMIT);
     }
 
     @Test

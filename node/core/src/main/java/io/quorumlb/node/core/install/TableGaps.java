@@ -15,6 +15,8 @@ import io.quorumlb.ovs.pipeline.ReadBack;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Notices the periods in which the switch missed copies of connections.
@@ -40,6 +42,7 @@ final class TableGaps {
         }
         if (step.datapath.table().assessed()) {
             checkConfirmations(step);
+            checkSkippedPools(step);
             boolean offline = isOffline(step);
             if (offline) {
                 step.datapath = step.datapath.withTable(step.datapath.table().withOfflineAt(Optional.of(step.now)));
@@ -54,6 +57,20 @@ final class TableGaps {
         if (revision > table.unconfirmedRevision()) {
             step.datapath = step.datapath.withTable(table.withUnconfirmedRevision(revision));
             open(step, Kind.POSSIBLE, "slots moved without its confirmation");
+        }
+    }
+
+    /** The switch derives reply entries as it writes an entry, and only for the pools whose flows it has. */
+    private static void checkSkippedPools(StepContext step) {
+        if (step.datapath.table().skippedPools().isEmpty()) {
+            return;
+        }
+        SortedSet<Integer> skipped = new TreeSet<>(step.datapath.table().skippedPools());
+        int before = skipped.size();
+        step.datapath.verified().ifPresent(intent -> intent.pools().forEach(pool -> skipped.remove(pool.id())));
+        if (skipped.size() < before) {
+            step.datapath = step.datapath.withTable(step.datapath.table().withSkippedPools(skipped));
+            open(step, Kind.TOLERATED, "a pool got its flows after the transfer");
         }
     }
 

@@ -17,6 +17,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Closes a gap in the connection table with the table of one complete peer or, if there is none, with those of all
@@ -116,13 +118,16 @@ public final class TableTransfers {
             return;
         }
         // The switch derives reply entries only for the pools whose flows it has.
-        boolean allPools = verified.pools().size() >= step.datapath.built().size();
-        if (!(allPools && peers.areInStep()) && step.now.since(gap.since()).compareTo(IN_STEP_WAIT_MAX) < 0) {
+        SortedSet<Integer> skipped = new TreeSet<>(step.datapath.built().keySet());
+        verified.pools().forEach(pool -> skipped.remove(pool.id()));
+        if (!(skipped.isEmpty() && peers.areInStep())
+                && step.now.since(gap.since()).compareTo(IN_STEP_WAIT_MAX) < 0) {
             return;
         }
         boolean tracked = step.datapath.table().tracked();
         Optional<NodeId> source = tracked ? nextSource(step, gap, peers) : Optional.empty();
         if (source.isPresent()) {
+            step.datapath = step.datapath.withTable(step.datapath.table().withSkippedPools(skipped));
             verified.replication().ifPresent(replication -> start(step, gap, replication, source.get(), peers));
         } else if (!gap.ongoing() && !peers.mayBeMore()) {
             close(step);

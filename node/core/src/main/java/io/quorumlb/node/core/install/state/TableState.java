@@ -23,6 +23,7 @@ import java.util.TreeSet;
  * @param receivingInputs that flow dump
  * @param tracked true if the committed state lets the switches track connections; up to date only during a gap
  * @param trackedInputs that state
+ * @param skippedPools the pools that had no flows when the last transfer started
  * @param deadReceivers the nodes that get no copies
  * @param offlineAt the last time at which no client could reach this node
  * @param report the status that follows from the others
@@ -38,6 +39,7 @@ public record TableState(
         DecisionInputs receivingInputs,
         boolean tracked,
         DecisionInputs trackedInputs,
+        SortedSet<Integer> skippedPools,
         SortedSet<NodeId> deadReceivers,
         Optional<MonotonicTime> offlineAt,
         TableReport report)
@@ -53,10 +55,12 @@ public record TableState(
             false,
             DecisionInputs.NOTHING,
             new TreeSet<>(),
+            new TreeSet<>(),
             Optional.empty(),
             TableReport.NONE);
 
     public TableState {
+        skippedPools = Collections.unmodifiableSortedSet(skippedPools);
         deadReceivers = Collections.unmodifiableSortedSet(deadReceivers);
     }
 
