@@ -18,13 +18,16 @@ import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Sends real packets through the Open vSwitch kernel module, on the kernels of two Debian releases. */
 @Tag("slow")
@@ -33,31 +36,47 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Order(1)
 class KernelDatapathTest {
     private static final Path ROOT = Repository.ROOT;
-    private static final List<Class<?>> TESTS = List.of(
-            RealPacketsTest.class,
-            HandoverPacketsTest.class,
-            HandoverOfUdpTest.class,
-            ConnectionTablePacketsTest.class,
-            ReplyEntryPacketsTest.class,
-            SwitchLifecycleTest.class,
-            SourceNatPacketsTest.class,
-            SourceNatFailoverPacketsTest.class,
-            OwnedVipPacketsTest.class,
-            DirectPacketsTest.class,
-            AffinityPacketsTest.class,
-            SweepPacketsTest.class,
-            ConnectionRatePacketsTest.class,
-            SegmentClientPacketsTest.class);
+
+    /** Each group gets a virtual machine of its own, which must finish within half an hour. */
+    enum Group {
+        FORWARDING(
+                RealPacketsTest.class,
+                SwitchLifecycleTest.class,
+                OwnedVipPacketsTest.class,
+                DirectPacketsTest.class,
+                ConnectionRatePacketsTest.class,
+                SegmentClientPacketsTest.class),
+        HANDOVER(
+                HandoverPacketsTest.class,
+                HandoverOfUdpTest.class,
+                ConnectionTablePacketsTest.class,
+                SweepPacketsTest.class),
+        SOURCE_NAT(SourceNatPacketsTest.class, SourceNatFailoverPacketsTest.class),
+        SHARED_STATE(ReplyEntryPacketsTest.class, AffinityPacketsTest.class);
+
+        @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list
+        private final List<Class<?>> tests;
+
+        Group(Class<?>... tests) {
+            this.tests = List.of(tests);
+        }
+    }
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it
     private Path libraries;
 
+    static Stream<Arguments> machines() {
+        return Stream.of("bookworm", "trixie")
+                .flatMap(release -> Stream.of(Group.values()).map(group -> Arguments.of(release, group)));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"bookworm", "trixie"})
+    @MethodSource("machines")
     @Timeout(1800)
-    void kernelDatapathBehavesLikeTheUserspaceDatapath(String release) throws IOException, InterruptedException {
-        EmulatedMachine.runTests("kernel-datapath", release, TESTS, libraries);
+    void kernelDatapathBehavesLikeTheUserspaceDatapath(String release, Group group)
+            throws IOException, InterruptedException {
+        EmulatedMachine.runTests("kernel-" + group.name().toLowerCase(Locale.ROOT), release, group.tests, libraries);
     }
 
     /** Open vSwitch 3.1.0 counts the processors too early then, and has nobody take packets from the kernel. */
