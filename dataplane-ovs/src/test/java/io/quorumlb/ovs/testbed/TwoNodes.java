@@ -27,6 +27,7 @@ import io.quorumlb.testing.OvsTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -258,7 +259,8 @@ public final class TwoNodes implements AutoCloseable {
 
     /** Returns the bridge of a node. */
     public OvsBridge bridge(int node) {
-        return new OvsBridge(ovs(node).directory(), PrivateSwitch.BRIDGE);
+        Duration timeout = Duration.ofSeconds(20).multipliedBy(FlatNetwork.SLOWNESS);
+        return new OvsBridge(ovs(node).directory(), PrivateSwitch.BRIDGE, timeout, timeout);
     }
 
     /** Opens the switch of a node, which hears of ICMP errors as long as it is open. */
