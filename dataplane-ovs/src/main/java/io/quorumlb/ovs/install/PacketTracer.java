@@ -5,6 +5,7 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.openflow.OpenFlowException;
 import io.quorumlb.ovs.pipeline.PacketPath;
+import io.quorumlb.ovs.pipeline.Port;
 import io.quorumlb.ovs.pipeline.SourceNatFlows;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.TraceReader;
@@ -46,7 +47,7 @@ public final class PacketTracer {
      * @throws DatapathException if the switch could not be queried
      */
     public PacketPath trace(SwitchIntent intent, Tuple tuple) throws DatapathException {
-        SwitchIntent.Port port = intent.portOf(tuple.destination());
+        Port port = intent.portOf(tuple.destination());
         MacAddress own = port.mac();
         // Any source MAC address works: no hash reads it.
         MacAddress router = intent.nextHop(tuple.source().family()).orElse(own);

@@ -4,8 +4,8 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.packet.NeighbourFrame;
+import io.quorumlb.ovs.pipeline.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
-import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import java.util.Optional;
 

@@ -3,8 +3,6 @@ package io.quorumlb.ovs.pipeline;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Match;
-import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
-import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;

@@ -2,7 +2,6 @@ package io.quorumlb.ovs.pipeline;
 
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
-import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;

@@ -7,8 +7,6 @@ import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
-import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
-import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;

@@ -7,7 +7,6 @@ import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.hash.Tuple;
-import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;

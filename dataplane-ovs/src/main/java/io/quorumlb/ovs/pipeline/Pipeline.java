@@ -4,7 +4,6 @@ import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.Instruction;
-import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.EnumMap;

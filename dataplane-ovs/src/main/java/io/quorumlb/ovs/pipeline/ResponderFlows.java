@@ -10,7 +10,6 @@ import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
-import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
 import java.util.List;
 import java.util.stream.IntStream;
 

@@ -14,7 +14,6 @@ import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.Nat;
 import io.quorumlb.ovs.pipeline.SourceNatState.Stage;
-import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.EnumSet;

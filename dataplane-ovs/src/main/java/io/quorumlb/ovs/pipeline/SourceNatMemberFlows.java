@@ -16,7 +16,6 @@ import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Nat;
 import io.quorumlb.ovs.pipeline.SourceNatState.Stage;
 import io.quorumlb.ovs.pipeline.SwitchIntent.PoolStatus;
-import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;

@@ -198,7 +198,7 @@ final class SourceNatState {
     }
 
     /** Returns a segment's own source addresses of one family. */
-    static List<IpAddress> sources(SwitchIntent.SegmentPort segment, IpFamily family) {
+    static List<IpAddress> sources(SegmentPort segment, IpFamily family) {
         return segment.sources().stream()
                 .filter(source -> source.family() == family)
                 .toList();

@@ -6,7 +6,6 @@ import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
-import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
@@ -19,6 +18,7 @@ import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +46,7 @@ import java.util.TreeSet;
  * @param probes the paths of health checks to VIPs; empty if there are none
  * @param replication how the connection table is replicated; empty while the cluster uses the released flows
  */
+@RecordBuilder
 public record SwitchIntent(
         Port uplink,
         SortedMap<IpFamily, MacAddress> nextHops,
@@ -58,7 +59,8 @@ public record SwitchIntent(
         ConntrackZones zones,
         boolean segmentClients,
         Optional<VipProbes> probes,
-        Optional<Replication> replication) {
+        Optional<Replication> replication)
+        implements SwitchIntentBuilder.With {
     public SwitchIntent {
         routers = Collections.unmodifiableSortedSet(new TreeSet<>(routers));
         nextHops = Collections.unmodifiableSortedMap(new TreeMap<>(nextHops));
@@ -94,104 +96,17 @@ public record SwitchIntent(
 
     /** Returns this intent with other conntrack zones. */
     public SwitchIntent with(ConntrackZones other) {
-        return new SwitchIntent(
-                uplink,
-                nextHops,
-                segments,
-                listeners,
-                pools,
-                routers,
-                slotFunction,
-                datapath,
-                other,
-                segmentClients,
-                probes,
-                replication);
-    }
-
-    /** Returns this intent with another slot function. */
-    public SwitchIntent withSlotFunction(SlotFunction other) {
-        return new SwitchIntent(
-                uplink,
-                nextHops,
-                segments,
-                listeners,
-                pools,
-                routers,
-                other,
-                datapath,
-                zones,
-                segmentClients,
-                probes,
-                replication);
-    }
-
-    /** Returns this intent with other segments. */
-    public SwitchIntent withSegments(SortedMap<String, SegmentPort> other) {
-        return new SwitchIntent(
-                uplink,
-                nextHops,
-                other,
-                listeners,
-                pools,
-                routers,
-                slotFunction,
-                datapath,
-                zones,
-                segmentClients,
-                probes,
-                replication);
+        return withZones(other);
     }
 
     /** Returns this intent with other listeners and pools. */
     public SwitchIntent with(List<ServedListener> otherListeners, List<ServedPool> otherPools) {
-        return new SwitchIntent(
-                uplink,
-                nextHops,
-                segments,
-                otherListeners,
-                otherPools,
-                routers,
-                slotFunction,
-                datapath,
-                zones,
-                segmentClients,
-                probes,
-                replication);
-    }
-
-    /** Returns this intent with other probe paths. */
-    public SwitchIntent withProbes(Optional<VipProbes> other) {
-        return new SwitchIntent(
-                uplink,
-                nextHops,
-                segments,
-                listeners,
-                pools,
-                routers,
-                slotFunction,
-                datapath,
-                zones,
-                segmentClients,
-                other,
-                replication);
+        return with().listeners(otherListeners).pools(otherPools).build();
     }
 
     /** Returns this intent with a replicated connection table. */
     public SwitchIntent with(Replication other) {
-        return new SwitchIntent(
-                uplink,
-                nextHops,
-                segments,
-                listeners,
-                pools,
-                routers,
-                slotFunction,
-                datapath,
-                zones,
-                segmentClients,
-                probes,
-                Optional.of(other));
+        return withReplication(Optional.of(other));
     }
 
     /** Returns the pool with this ID, if it is served. */
@@ -220,148 +135,6 @@ public record SwitchIntent(
     public Port portOf(IpAddress vip) {
         return segmentOf(vip).map(SegmentPort::port).orElse(uplink);
     }
-
-    /**
-     * The switch's attachment to a network. The uplink and a segment may be the same port.
-     *
-     * @param number OpenFlow port towards the network
-     * @param internal OpenFlow port of the node's internal interface in that network; empty on a shared link, where the
-     *     host keeps its own stack and the switch receives only what the tc filters redirect
-     * @param mac the node's MAC address
-     * @param addresses the node's local addresses of both families, including IPv6 link-local ones; no flow names those
-     *     of a shared link
-     */
-    public record Port(int number, OptionalInt internal, MacAddress mac, SortedSet<IpAddress> addresses) {
-        public Port {
-            addresses = Collections.unmodifiableSortedSet(new TreeSet<>(addresses));
-        }
-
-        /** Creates the port of a dedicated link, which has an internal port. */
-        public Port(int number, int internal, MacAddress mac, SortedSet<IpAddress> addresses) {
-            this(number, OptionalInt.of(internal), mac, addresses);
-        }
-
-        /** Returns true if the switch shares the link with the host's own stack. */
-        public boolean shared() {
-            return internal.isEmpty();
-        }
-    }
-
-    /**
-     * A segment's port.
-     *
-     * @param port the switch's attachment to the segment
-     * @param gateways the gateway and source addresses that this node currently responds for, of both families
-     * @param sources this node's own gateway and source addresses, even while another node responds for them
-     * @param peerSources those of the other nodes
-     * @param relayed the other nodes' addresses among the gateways, each with the MAC address of its preferred owner
-     * @param vips all owned VIPs of the segment, whichever node owns them
-     * @param yielded the VIPs of this node for which the switch has received a peer's claim with a higher revision
-     * @param peers the other nodes' MAC addresses in the segment
-     * @param router the MAC address of the segment's router, by address family; absent if there is none or it is
-     *     unresolved
-     * @param prefixes the segment's prefix, by address family
-     */
-    public record SegmentPort(
-            Port port,
-            SortedSet<IpAddress> gateways,
-            SortedSet<IpAddress> sources,
-            SortedSet<IpAddress> peerSources,
-            SortedMap<IpAddress, MacAddress> relayed,
-            SortedMap<IpAddress, SegmentVip> vips,
-            SortedSet<IpAddress> yielded,
-            SortedSet<MacAddress> peers,
-            SortedMap<IpFamily, MacAddress> router,
-            SortedMap<IpFamily, InterfacePrefix> prefixes) {
-        public SegmentPort {
-            gateways = Collections.unmodifiableSortedSet(new TreeSet<>(gateways));
-            sources = Collections.unmodifiableSortedSet(new TreeSet<>(sources));
-            peerSources = Collections.unmodifiableSortedSet(new TreeSet<>(peerSources));
-            relayed = Collections.unmodifiableSortedMap(new TreeMap<>(relayed));
-            vips = Collections.unmodifiableSortedMap(new TreeMap<>(vips));
-            yielded = Collections.unmodifiableSortedSet(new TreeSet<>(yielded));
-            peers = Collections.unmodifiableSortedSet(new TreeSet<>(peers));
-            router = Collections.unmodifiableSortedMap(new TreeMap<>(router));
-            prefixes = Collections.unmodifiableSortedMap(new TreeMap<>(prefixes));
-        }
-
-        /** Creates a segment that has only gateway addresses. */
-        public SegmentPort(Port port, SortedSet<IpAddress> gateways) {
-            this(
-                    port,
-                    gateways,
-                    new TreeSet<>(),
-                    new TreeSet<>(),
-                    new TreeMap<>(),
-                    new TreeMap<>(),
-                    new TreeSet<>(),
-                    new TreeSet<>(),
-                    new TreeMap<>(),
-                    new TreeMap<>());
-        }
-
-        /** Returns true if the switch responds to ARP or neighbour discovery for the owned VIP. */
-        public boolean answers(IpAddress vip) {
-            SegmentVip ownership = vips.get(vip);
-            return ownership != null && ownership.owner() && !yielded.contains(vip);
-        }
-
-        /**
-         * Returns true if the other nodes test this switch with echo requests to its own gateway address. It then
-         * responds to them even while that address has failed over.
-         */
-        public boolean probedByEcho() {
-            return port.shared() || !vips.isEmpty();
-        }
-
-        public SegmentPort withGateways(SortedSet<IpAddress> other) {
-            return new SegmentPort(port, other, sources, peerSources, relayed, vips, yielded, peers, router, prefixes);
-        }
-
-        public SegmentPort withSources(SortedSet<IpAddress> other) {
-            return new SegmentPort(port, gateways, other, peerSources, relayed, vips, yielded, peers, router, prefixes);
-        }
-
-        public SegmentPort withPeerSources(SortedSet<IpAddress> other) {
-            return new SegmentPort(port, gateways, sources, other, relayed, vips, yielded, peers, router, prefixes);
-        }
-
-        public SegmentPort withRelayed(SortedMap<IpAddress, MacAddress> other) {
-            return new SegmentPort(port, gateways, sources, peerSources, other, vips, yielded, peers, router, prefixes);
-        }
-
-        public SegmentPort withVips(SortedMap<IpAddress, SegmentVip> other) {
-            return new SegmentPort(
-                    port, gateways, sources, peerSources, relayed, other, yielded, peers, router, prefixes);
-        }
-
-        public SegmentPort withYielded(SortedSet<IpAddress> other) {
-            return new SegmentPort(port, gateways, sources, peerSources, relayed, vips, other, peers, router, prefixes);
-        }
-
-        public SegmentPort withPeers(SortedSet<MacAddress> other) {
-            return new SegmentPort(
-                    port, gateways, sources, peerSources, relayed, vips, yielded, other, router, prefixes);
-        }
-
-        public SegmentPort withRouter(SortedMap<IpFamily, MacAddress> other) {
-            return new SegmentPort(
-                    port, gateways, sources, peerSources, relayed, vips, yielded, peers, other, prefixes);
-        }
-
-        public SegmentPort withPrefixes(SortedMap<IpFamily, InterfacePrefix> other) {
-            return new SegmentPort(port, gateways, sources, peerSources, relayed, vips, yielded, peers, router, other);
-        }
-    }
-
-    /**
-     * The committed ownership of a VIP inside a segment's prefix. Every node forwards its packets; only the owner
-     * responds to ARP, neighbour discovery and echo requests.
-     *
-     * @param owner whether this node is the owner and the VIP is active
-     * @param revision the ownership revision, below 2^32; 0 while the VIP has no owner
-     */
-    public record SegmentVip(boolean owner, long revision) {}
 
     /**
      * A listener.

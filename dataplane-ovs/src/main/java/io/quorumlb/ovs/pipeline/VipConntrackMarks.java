@@ -6,7 +6,6 @@ import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Field;
-import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -21,6 +21,8 @@ import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.packet.TransportFrame;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.ovs.pipeline.Pipeline;
+import io.quorumlb.ovs.pipeline.Port;
+import io.quorumlb.ovs.pipeline.SegmentPort;
 import io.quorumlb.ovs.pipeline.SlotFunctions;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.TestIntents;
@@ -68,12 +70,12 @@ class MegaflowTest {
         SortedSet<IpAddress> own = new TreeSet<>(List.of(IpAddress.parse("10.10.0.11")));
         SortedMap<IpFamily, MacAddress> nextHops = new TreeMap<>();
         nextHops.put(IpFamily.IPV4, ROUTER);
-        SortedMap<String, SwitchIntent.SegmentPort> segments = new TreeMap<>();
-        segments.put("p2", new SwitchIntent.SegmentPort(new SwitchIntent.Port(2, 3, OWN, own), new TreeSet<>()));
+        SortedMap<String, SegmentPort> segments = new TreeMap<>();
+        segments.put("p2", new SegmentPort(new Port(2, 3, OWN, own), new TreeSet<>()));
         var served = new SwitchIntent.ServedMember(
                 1, IpAddress.parse("10.20.0.2"), 8080, "p2", Optional.of(MacAddress.parse("02:00:00:00:be:01")));
         return TestIntents.intent(
-                        new SwitchIntent.Port(1, 4, OWN, own),
+                        new Port(1, 4, OWN, own),
                         nextHops,
                         segments,
                         List.of(TestIntents.listener(1, POOL, VIP, Traffic.port(Protocol.TCP, 80))),

@@ -12,8 +12,6 @@ import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
-import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
-import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import java.util.ArrayList;
 import java.util.List;

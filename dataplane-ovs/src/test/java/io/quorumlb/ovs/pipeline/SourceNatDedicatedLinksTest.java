@@ -9,7 +9,6 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.OvsDatapath;
-import io.quorumlb.ovs.pipeline.SwitchIntent.SegmentPort;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.DualStackFixture.Role;

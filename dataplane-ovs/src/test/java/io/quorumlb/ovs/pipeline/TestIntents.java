@@ -29,9 +29,9 @@ public final class TestIntents {
 
     /** Returns an intent for the datapath in user space, by the hash that every switch has. */
     public static SwitchIntent intent(
-            SwitchIntent.Port uplink,
+            Port uplink,
             SortedMap<IpFamily, MacAddress> nextHops,
-            SortedMap<String, SwitchIntent.SegmentPort> segments,
+            SortedMap<String, SegmentPort> segments,
             List<ServedListener> listeners,
             List<ServedPool> pools,
             SortedSet<IpAddress> routers) {
@@ -40,9 +40,9 @@ public final class TestIntents {
 
     /** Returns an intent for a datapath, by the hash that every switch has. */
     public static SwitchIntent intent(
-            SwitchIntent.Port uplink,
+            Port uplink,
             SortedMap<IpFamily, MacAddress> nextHops,
-            SortedMap<String, SwitchIntent.SegmentPort> segments,
+            SortedMap<String, SegmentPort> segments,
             List<ServedListener> listeners,
             List<ServedPool> pools,
             SortedSet<IpAddress> routers,

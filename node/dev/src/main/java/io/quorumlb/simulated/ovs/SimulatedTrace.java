@@ -7,6 +7,7 @@ import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.pipeline.PacketPath;
 import io.quorumlb.ovs.pipeline.PipelineTable;
+import io.quorumlb.ovs.pipeline.Port;
 import io.quorumlb.ovs.pipeline.SlotSets;
 import io.quorumlb.ovs.pipeline.SourceNatFlows;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
@@ -80,7 +81,7 @@ public final class SimulatedTrace {
     }
 
     private static Packet packet(SwitchIntent intent, Tuple tuple) {
-        SwitchIntent.Port port = intent.portOf(tuple.destination());
+        Port port = intent.portOf(tuple.destination());
         MacAddress local = port.mac();
         MacAddress router = intent.nextHop(tuple.source().family()).orElse(local);
         Packet packet = Packet.ip(port.number(), router, local, tuple.source(), tuple.destination(), tuple.protocol());

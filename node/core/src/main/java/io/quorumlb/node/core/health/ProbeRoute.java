@@ -16,7 +16,7 @@ import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
-import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
+import io.quorumlb.ovs.pipeline.Port;
 import io.quorumlb.ovs.pipeline.VipProbeFlows;
 import io.quorumlb.ovs.pipeline.VipProbes;
 import java.util.ArrayList;

@@ -25,7 +25,7 @@ import io.quorumlb.node.core.time.PhasedSchedule;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.Pipeline;
-import io.quorumlb.ovs.pipeline.SwitchIntent.Port;
+import io.quorumlb.ovs.pipeline.Port;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;
