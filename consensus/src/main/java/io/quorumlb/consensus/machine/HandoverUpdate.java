@@ -7,12 +7,14 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.ListenerWayChange;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.maglev.TableMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Brings the handovers up to date after any command. It visits only the pools and listeners that the command changed,
@@ -53,6 +55,7 @@ final class HandoverUpdate {
         if (before.slotFunction() != after.slotFunction()) {
             listeners.addAll(after.model().listeners().keySet());
         }
+        updateCutMembers();
         pools.forEach(this::updatePool);
         listeners.forEach(id -> handovers = ListenerHandovers.update(before, after, handovers, id, millis));
         if (mayAddReplyKeys()) {
@@ -74,6 +77,26 @@ final class HandoverUpdate {
 
     private ClusterState current() {
         return after.withHandovers(handovers);
+    }
+
+    /** A drain's deadline can expire before the member's slots have moved, for example during step 1. */
+    private void updateCutMembers() {
+        SortedSet<Integer> cut = new TreeSet<>(handovers.cut());
+        after.model().members().changedSince(before.model().members()).stream()
+                .flatMap(id -> before.model().members().find(id).stream())
+                .filter(member -> !member.retired() && !member.acceptsTraffic() && isDeleted(member.id()))
+                .forEach(member -> cut.add(member.id()));
+        if (!cut.isEmpty()) {
+            handovers = handovers.withCut(after.history().values().stream()
+                    .flatMap(generations -> generations.getLast().eligible().stream())
+                    .map(TableMember::id)
+                    .filter(id -> cut.contains(id) && isDeleted(id))
+                    .collect(Collectors.toCollection(TreeSet::new)));
+        }
+    }
+
+    private boolean isDeleted(int member) {
+        return after.model().members().find(member).map(Member::retired).orElse(true);
     }
 
     private void updatePool(int id) {

@@ -43,6 +43,7 @@ final class SlotHandovers {
         }
         PoolGeneration next = after.generation(poolId).orElseThrow();
         SortedMap<Integer, TableMember> deleted = deleted(before.deletedMembers(poolId), earlier.get(), next);
+        deleted.keySet().removeAll(before.handovers().cut());
         Handovers changed = after.handovers().changed(poolId, millis(after, commit));
         ClusterState begun = after.withHandovers(changed.withPool(
                 poolId, changed.pools().find(poolId).orElseThrow().withDeleted(deleted)));

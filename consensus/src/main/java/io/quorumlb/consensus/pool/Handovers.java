@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -24,6 +25,8 @@ import java.util.stream.Stream;
  *     these are the configured listeners in ID order
  * @param unconfirmed the nodes that missed step 1 of a planned change, each with the revision that last recorded it;
  *     emptied when no handover is left
+ * @param cut the IDs of the members that were drained and then deleted, while they still own slots; unlike other
+ *     deleted members, they lose their connections when those slots move
  */
 @RecordBuilder
 public record Handovers(
@@ -33,16 +36,18 @@ public record Handovers(
         IdMap<PoolHandover> pools,
         IdMap<ListenerWayChange> listeners,
         IdMap<List<Integer>> listenerOrders,
-        SortedMap<NodeId, Long> unconfirmed)
+        SortedMap<NodeId, Long> unconfirmed,
+        SortedSet<Integer> cut)
         implements HandoversBuilder.With {
     /** The state of a cluster that uses the released flows. */
     public static final Handovers NONE =
-            new Handovers(0, 0, 0, IdMap.empty(), IdMap.empty(), IdMap.empty(), new TreeMap<>());
+            new Handovers(0, 0, 0, IdMap.empty(), IdMap.empty(), IdMap.empty(), new TreeMap<>(), new TreeSet<>());
 
     private static final int EPOCH_MAX = 65_535;
 
     public Handovers {
         unconfirmed = Collections.unmodifiableSortedMap(new TreeMap<>(unconfirmed));
+        cut = Collections.unmodifiableSortedSet(new TreeSet<>(cut));
     }
 
     /**
@@ -93,7 +98,7 @@ public record Handovers(
     /** Omits the tag, which must not reach a log. */
     @Override
     public String toString() {
-        return "Handovers[revision=%d, lastEpoch=%d, pools=%s, listeners=%s, listenerOrders=%s, unconfirmed=%s]"
-                .formatted(revision, lastEpoch, pools, listeners, listenerOrders, unconfirmed);
+        return "Handovers[revision=%d, lastEpoch=%d, pools=%s, listeners=%s, listenerOrders=%s, unconfirmed=%s, cut=%s]"
+                .formatted(revision, lastEpoch, pools, listeners, listenerOrders, unconfirmed, cut);
     }
 }

@@ -56,7 +56,8 @@ final class HandoverCodec {
     static void toWire(Handovers handovers, ClusterSnapshot.Builder message) {
         message.setConnectionTag(handovers.tag())
                 .setHandoverRevision(handovers.revision())
-                .setLastHandoverEpoch(handovers.lastEpoch());
+                .setLastHandoverEpoch(handovers.lastEpoch())
+.addAllCutMemberIds(handovers.cut());
         handovers.pools().forEach((id, handover) -> message.addPoolHandovers(toWire(id, handover)));
         handovers.listeners().forEach((id, change) -> message.addListenerHandovers(toWire(id, change)));
         handovers
@@ -93,7 +94,7 @@ final class HandoverCodec {
                 IdMap.of(pools),
                 IdMap.of(listeners),
                 IdMap.of(orders),
-                unconfirmed);
+                unconfirmed, new TreeSet<>(message.getCutMemberIdsList()));
     }
 
     private static SnapshotPoolHandover toWire(int poolId, PoolHandover handover) {

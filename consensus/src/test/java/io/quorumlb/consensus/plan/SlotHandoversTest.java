@@ -142,6 +142,18 @@ class SlotHandoversTest {
     }
 
     @Test
+    void deadlineThatExpiresDuringStepOneStillCutsTheConnections() {
+        web.apply(new Command.DrainMember("web", "be1", OptionalLong.of(1_000)));
+        web.apply(new Command.TrackSlots(assertInstanceOf(Plan.Commit.class, web.plan()).command()));
+        web.apply(new Command.AdvanceClock(1_000));
+        assertEquals(web.state, SnapshotCodec.fromWire(SnapshotCodec.toWire(web.state)));
+        web.commit();
+        assertEquals(Set.of(2, 3, 4), web.state.membersWithConnections(WEB));
+        assertFalse(web.state.isInHandover(WEB));
+        assertEquals(Set.of(), web.state.handovers().cut());
+    }
+
+    @Test
     void interimOwnersKeepTheHandoverOpenWithoutThePreviousOwner() {
         drain(1);
         web.apply(Command.setMemberAdmin("web", "be1", AdminState.ENABLED));
