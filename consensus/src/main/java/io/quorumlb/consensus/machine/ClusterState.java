@@ -14,6 +14,7 @@ import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.consensus.pool.ListenerWayChange;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.consensus.revision.Configuration;
@@ -279,6 +280,16 @@ public record ClusterState(
         model.fallbackOf(listener).ifPresent(pool -> pools.add(pool.id()));
         handovers.listeners().find(listener.id()).ifPresent(change -> pools.addAll(change.pools()));
         return pools;
+    }
+
+    /** Returns the way that a listener keeps during step 1 of its change; empty if it takes its configured way. */
+    public Optional<ListenerWayChange.Held> heldWay(int listenerId) {
+        return handovers.listeners().find(listenerId).flatMap(ListenerWayChange::held);
+    }
+
+    /** Returns true if a listener that reaches the pool is in step 1 of a change. */
+    public boolean hasHeldListener(int poolId) {
+        return !handovers.listeners().isEmpty() && listenerOrder(poolId).stream().anyMatch(id -> heldWay(id).isPresent());
     }
 
     /** Returns true if a listener that reaches the pool accepts the protocol. */

@@ -410,11 +410,14 @@ public sealed interface Command {
     }
 
     /**
-     * Step 1 of a planned change: tracks the slots that a generation would move, while their owners stay the same.
+     * Step 1 of a planned change: tracks the slots and listeners that a generation would move, without moving them.
      *
      * @param planned the generation, which is not committed; the command is rejected if the generation would be
      */
     record TrackSlots(CommitGeneration planned) implements Command {}
+
+    /** Step 2 of a listener's change: moves the listeners that this handover revision or an earlier one held back. */
+    record MoveListeners(long revision) implements Command {}
 
     /** Ends UDP learning for the slots and listeners that this handover revision or an earlier one began to track. */
     record EndLearning(long revision) implements Command {}

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.ListenerWayChange;
 import io.quorumlb.consensus.pool.PoolHandover;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -31,7 +32,20 @@ final class HandoverCommands {
         if (trial.outcome() instanceof Outcome.Rejected) {
             return new ApplyResult(state, trial.outcome());
         }
-        return done(state, SlotHandovers.inAdvance(state, trial.state(), planned));
+        Handovers slots = SlotHandovers.inAdvance(state, trial.state(), planned);
+        return done(state, ListenerHandovers.inAdvance(state, trial.state(), slots, planned.poolId(), SlotHandovers.millis(state, planned)));
+    }
+
+    static ApplyResult moveListeners(ClusterState state, long revision) {
+        Handovers next = state.handovers();
+        for (var listener : state.handovers().listeners().entrySet()) {
+            ListenerWayChange change = listener.getValue();
+            if (change.held().filter(held -> held.revision() <= revision).isPresent()) {
+                next = next.withListeners(next.listeners().with(listener.getKey(), change.withHeld(Optional.empty())))
+                        .changed(change.held().get().pool(), state.requests().clockMillis());
+            }
+        }
+        return done(state, next);
     }
 
     static ApplyResult endLearning(ClusterState state, long revision) {
@@ -58,7 +72,7 @@ final class HandoverCommands {
         IdMap<PoolHandover> pools = state.handovers().pools();
         IdMap<ListenerWayChange> listeners = state.handovers().listeners();
         for (HandoverGroup group : HandoverGroup.of(state, end.pools())) {
-            if (end.pools().containsAll(group.pools()) && group.revision(state) <= end.revision()) {
+            if (end.pools().containsAll(group.pools()) && group.revision(state) <= end.revision() && group.pools().stream().noneMatch(state::hasHeldListener)) {
                 for (int pool : group.pools()) {
                     pools = pools.without(pool);
                     for (int listener : state.listenerOrder(pool)) {

@@ -4,12 +4,14 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.ListenerWay;
 import io.quorumlb.consensus.pool.ListenerWayChange;
+import io.quorumlb.consensus.pool.ListenerWayChange.Held;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Protocol;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -57,6 +59,7 @@ final class ListenerHandovers {
                 ? from.pool() != to.pool()
                 : !from.equals(to) || (rejects(after, listener) && !rejects(before, old));
         ListenerWayChange change = handovers.listeners().get(id);
+        boolean prepared = change != null && change.pools().contains(to.pool());
         if (change == null) {
             if (!changed
                     || !usable.test(from.pool())
@@ -66,10 +69,41 @@ final class ListenerHandovers {
             }
             boolean learns = accepts(listener, Protocol.UDP) && mode != Forwarding.SOURCE_NAT;
             change = new ListenerWayChange(
-                    from, new TreeSet<>(List.of(from.pool())), learns ? handovers.revision() + 1 : 0);
+                    from, new TreeSet<>(List.of(from.pool())), learns ? handovers.revision() + 1 : 0, Optional.empty());
         }
         Handovers next = changed ? handovers.changed(to.pool(), millis) : handovers;
-        return next.withListeners(next.listeners().with(id, retain(change, usable, to)));
+        Optional<Held> held = change.held();
+        if (changed && !prepared) {
+            held = held.map(known -> new Held(known.pool(), known.hash(), next.revision()))
+                    .or(() -> Optional.of(new Held(from.pool(), from.hash(), next.revision()))
+                            .filter(_ -> !before.empty(from.pool())));
+        }
+        // Clients never wait for a pool without members, and the former pool may not serve other ports.
+        held = held.filter(way -> (way.pool() != to.pool() || way.hash() != to.hash())
+                && after.generation(way.pool()).isPresent()
+                && !after.empty(way.pool())
+                && old.traffic().equals(listener.traffic()));
+        return next.withListeners(next.listeners().with(id, retain(change.withHeld(held), usable, to)));
+    }
+
+    /**
+     * Returns the handovers with the listeners that a planned generation would move, by emptying or refilling its pool;
+     * unchanged if these are tracked already.
+     *
+     * @param trial the state after that generation
+     */
+    static Handovers inAdvance(ClusterState state, ClusterState trial, Handovers handovers, int poolId, long millis) {
+        Handovers next = handovers;
+        for (int id : state.empty(poolId) == trial.empty(poolId) ? List.<Integer>of() : state.listenerOrder(poolId)) {
+            Optional<ListenerWayChange> known = next.listeners().find(id);
+            Handovers moved = update(state, trial, next, id, millis);
+            ListenerWayChange planned = moved.listeners().get(id);
+            if (planned != null && known.filter(it -> it.pools().containsAll(planned.pools())).isEmpty()) {
+                next = moved.withListeners(moved.listeners().with(id, planned.withHeld(known.flatMap(ListenerWayChange::held))))
+                        .changed(poolId, millis);
+            }
+        }
+        return next;
     }
 
     /**
@@ -84,7 +118,8 @@ final class ListenerHandovers {
         return new ListenerWayChange(
                 pools.contains(change.previous().pool()) ? change.previous() : present,
                 pools,
-                change.learningRevision());
+                change.learningRevision(),
+                change.held().filter(held -> pools.contains(held.pool())));
     }
 
     /**

@@ -124,7 +124,7 @@ final class SlotHandovers {
                 && !state.listenersReaching(commit.poolId()).isEmpty();
     }
 
-    private static long millis(ClusterState state, CommitGeneration commit) {
+    static long millis(ClusterState state, CommitGeneration commit) {
         return Math.max(commit.atMillis(), state.requests().clockMillis());
     }
 

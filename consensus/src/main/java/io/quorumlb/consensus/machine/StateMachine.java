@@ -80,6 +80,7 @@ public final class StateMachine {
             case Command.SetFeatureLevel(int level) -> raiseFeatureLevel(state, level);
             case Command.SetConnectionTag(long tag) -> HandoverCommands.setTag(state, tag);
             case Command.TrackSlots(var planned) -> HandoverCommands.trackSlots(state, planned);
+            case Command.MoveListeners(long revision) -> HandoverCommands.moveListeners(state, revision);
             case Command.EndLearning(long revision) -> HandoverCommands.endLearning(state, revision);
             case Command.EndHandovers end -> HandoverCommands.end(state, end);
             case Command.RecordUnconfirmed(var nodes) -> HandoverCommands.recordUnconfirmed(state, nodes);

@@ -1,7 +1,9 @@
 package io.quorumlb.consensus.pool;
 
+import io.quorumlb.maglev.HashFields;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -9,13 +11,23 @@ import java.util.TreeSet;
  * The handover of a listener whose way has changed. The switches track all its connections.
  *
  * @param previous the way before the first change, which connections without an entry still take
- * @param pools the IDs of all pools that have served the listener during the handover, the present one included
+ * @param pools the IDs of all pools that have served the listener during the handover, the planned one included
  * @param learningRevision the handover revision of the first change, while an unknown UDP flow counts as older than
  *     it; then 0
+ * @param held present during step 1 of a change
  */
 @RecordBuilder
-public record ListenerWayChange(ListenerWay previous, SortedSet<Integer> pools, long learningRevision)
+public record ListenerWayChange(ListenerWay previous, SortedSet<Integer> pools, long learningRevision, Optional<Held> held)
         implements ListenerWayChangeBuilder.With {
+    /**
+     * The way that new connections keep taking until all nodes track the listener's new one.
+     *
+     * @param pool the ID of the pool that served the listener before the change
+     * @param hash the packet fields that determined the slot
+     * @param revision the handover revision of the change
+     */
+    public record Held(int pool, HashFields hash, long revision) {}
+
     public ListenerWayChange {
         pools = Collections.unmodifiableSortedSet(new TreeSet<>(pools));
     }

@@ -135,7 +135,7 @@ final class HandoverCodec {
     }
 
     private static SnapshotListenerHandover toWire(int listenerId, ListenerWayChange change) {
-        return SnapshotListenerHandover.newBuilder()
+        var message = SnapshotListenerHandover.newBuilder()
                 .setListenerId(listenerId)
                 .setPreviousPoolId(change.previous().pool())
                 .setPreviousFailOpen(change.previous().failOpen())
@@ -143,8 +143,11 @@ final class HandoverCodec {
                 .setPreviousFunction(
                         WireEnums.SLOT_FUNCTION.toWire(change.previous().function()))
                 .addAllPoolIds(change.pools())
-                .setLearningRevision(change.learningRevision())
-                .build();
+                .setLearningRevision(change.learningRevision());
+        change.held().ifPresent(held -> message.setHeldPoolId(held.pool())
+                .setHeldHash(WireEnums.HASH_FIELDS.toWire(held.hash()))
+                .setHeldRevision(held.revision()));
+        return message.build();
     }
 
     private static ListenerWayChange fromWire(SnapshotListenerHandover message) {
@@ -157,6 +160,9 @@ final class HandoverCodec {
                         WireEnums.SLOT_FUNCTION.fromWire(
                                 "snapshot.listener_handovers.previous_function", message.getPreviousFunction())),
                 new TreeSet<>(message.getPoolIdsList()),
-                message.getLearningRevision());
+                message.getLearningRevision(),
+                message.getHeldPoolId() == 0 ? Optional.empty() : Optional.of(new ListenerWayChange.Held(message.getHeldPoolId(),
+                WireEnums.HASH_FIELDS.fromWire("snapshot.listener_handovers.held_hash", message.getHeldHash()),
+                message.getHeldRevision())));
     }
 }

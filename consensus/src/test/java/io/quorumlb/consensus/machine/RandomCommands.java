@@ -105,11 +105,12 @@ public final class RandomCommands {
 
     private Command handover(ClusterState state, Command.CommitGeneration commit) {
         long revision = state.handovers().revision() - tracking.nextInt(2);
-        return switch (tracking.nextInt(5)) {
+        return switch (tracking.nextInt(6)) {
             case 0 -> new Command.EndLearning(revision);
             case 1 ->
                 new Command.EndHandovers(new TreeSet<>(state.model().pools().keySet()), revision);
             case 2 -> new Command.RecordUnconfirmed(new TreeSet<>(List.of(new NodeId("n" + tracking.nextInt(1, 4)))));
+            case 3 -> new Command.MoveListeners(revision);
             default -> new Command.TrackSlots(commit);
         };
     }

@@ -6,12 +6,14 @@ import static io.quorumlb.consensus.plan.PoolFixture.WEB;
 import static io.quorumlb.consensus.plan.TrackedPools.WWW;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.HandoverGroup;
+import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
@@ -51,6 +53,15 @@ class ListenerHandoversTest {
 
     private void move(String pool) {
         cluster.setListener("www", pool, listener -> listener);
+        finishStepOne();
+    }
+
+    private void finishStepOne() {
+        web.apply(new Command.MoveListeners(web.state.handovers().revision()));
+    }
+
+    private Optional<Integer> heldPool() {
+        return web.state.heldWay(WWW).map(ListenerWayChange.Held::pool);
     }
 
     private ListenerWayChange change() {
@@ -70,6 +81,7 @@ class ListenerHandoversTest {
     void clientAffinityChangesTheHashInAHandover() {
         cluster.set(PoolFields.AFFINITY_TIMEOUT.to(Optional.of(Duration.ofMinutes(5))));
         assertEquals(ORIGINAL, change().previous());
+        finishStepOne();
         cluster.end(WEB);
         cluster.set(PoolFields.AFFINITY_TIMEOUT.to(Optional.of(Duration.ofMinutes(6))));
         assertEquals(Set.of(), poolsInHandover());
@@ -82,9 +94,45 @@ class ListenerHandoversTest {
         int blue = cluster.pool("blue", HashAlgoVersion.V2, 21);
         move("green");
         move("blue");
-        assertEquals(new ListenerWayChange(ORIGINAL, new TreeSet<>(List.of(WEB, green, blue)), 0), change());
+        assertEquals(new ListenerWayChange(ORIGINAL, new TreeSet<>(List.of(WEB, green, blue)), 0, Optional.empty()), change());
         assertEquals(Set.of(WEB, green, blue), poolsInHandover());
         assertEquals(List.of(WWW), web.state.listenerOrder(green));
+    }
+
+    @Test
+    void listenerKeepsItsPoolUntilTheNodesTrackItsLastChange() {
+        cluster.pool("blue", HashAlgoVersion.V2, 21);
+        cluster.setListener("www", "green", listener -> listener);
+        var first = new Command.MoveListeners(web.state.handovers().revision());
+        cluster.setListener("www", "blue", listener -> listener);
+        web.apply(first);
+        cluster.end(poolsInHandover().toArray(Integer[]::new));
+        assertEquals(Optional.of(WEB), heldPool());
+        finishStepOne();
+        assertEquals(Optional.empty(), heldPool());
+        cluster.setListener("www", "green", listener -> listener);
+        assertEquals(Optional.empty(), heldPool(), "the nodes track it in that pool already");
+    }
+
+    @Test
+    void listenerDoesNotWaitOnAPoolWhoseMembersFail() {
+        cluster.setListener("www", "green", listener -> listener);
+        assertEquals(Optional.of(WEB), heldPool());
+        see(DOWN);
+        assertEquals(Optional.empty(), heldPool());
+    }
+
+    @Test
+    void stepOneOfAGenerationTracksTheListenersThatWillFallBack() {
+        web.apply(new Command.SetWhenEmpty("www", new EmptyPolicy.FallbackPool("green")));
+        web.drain(1, 2);
+        var planned = assertInstanceOf(Plan.Commit.class, web.plan()).command();
+        web.apply(new Command.TrackSlots(planned));
+        var prepared = new ListenerWayChange(ORIGINAL, new TreeSet<>(List.of(WEB, green)), 0, Optional.empty());
+        assertEquals(prepared, change());
+        assertEquals(web.state, StateMachine.apply(web.state, new Command.TrackSlots(planned)).state());
+        web.apply(planned);
+        assertEquals(prepared, change());
     }
 
     @Test

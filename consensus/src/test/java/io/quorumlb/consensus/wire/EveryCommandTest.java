@@ -36,6 +36,7 @@ class EveryCommandTest {
         var moves = new TreeMap<GatewayId, NodeId>();
         Stream.of(
                         new Command.SetSlotFunction(SlotFunction.DP_HASH),
+                        new Command.MoveListeners(7),
                         new Command.RemoveNode(new NodeId("n4")),
                         new Command.AssignGateways(moves, moves, "nothing moves"))
                 .forEach(command -> examples.put(command.getClass().getSimpleName(), command));

@@ -18,6 +18,7 @@ import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
 import io.quorumlb.node.core.leader.GenerationProposer;
 import io.quorumlb.node.core.leader.HandoverEnds;
 import io.quorumlb.node.core.leader.LeaderStepDown;
+import io.quorumlb.node.core.leader.ListenerMoves;
 import io.quorumlb.node.core.leader.MembershipChanges;
 import io.quorumlb.node.core.leader.PoolUpgrades;
 import io.quorumlb.node.core.leader.ServiceGrants;
@@ -69,6 +70,7 @@ enum StepPhase {
      */
     PROPOSE(
             new Task("member timers", ReplicatedClockDriver::tick),
+            new Task("listener moves", ListenerMoves::tick),
             new Task("planning", GenerationProposer::tick),
             new Task("pool upgrade", PoolUpgrades::tick),
             new Task("tracking", TrackingEnds::tick),

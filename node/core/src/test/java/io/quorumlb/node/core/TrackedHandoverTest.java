@@ -23,6 +23,7 @@ import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.query.GenerationVerifications;
 import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeSettings;
@@ -31,6 +32,7 @@ import io.quorumlb.ovs.connection.ListenerHandover;
 import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.pipeline.FlowCounterKey;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.time.Duration;
 import java.util.Collections;
@@ -283,8 +285,7 @@ class TrackedHandoverTest {
         assertFalse(running());
     }
 
-    @Test
-    void movedListenerReachesItsFormerPoolUntilTheEnd() {
+    private void createGreenPool() {
         cluster.log.operator(
                 new Command.CreatePool(TestObjects.pool(0, "green", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)
                         .withTcpIdleTimeout(TIMEOUT)));
@@ -298,8 +299,51 @@ class TrackedHandoverTest {
                         .filter(it -> it.serves(5))
                         .isPresent(),
                 Duration.ofSeconds(5));
+    }
+
+    private void moveListener(String pool) {
         cluster.log.operator(new Command.SetListener(
-                "green", cluster.log.state().model().listener("web-http").orElseThrow()));
+                pool, cluster.log.state().model().listener("web-http").orElseThrow()));
+    }
+
+    private ServedListener listener(NodeId node) {
+        return cluster.node(node).state().intent().orElseThrow().listeners().getFirst();
+    }
+
+    @Test
+    void everyNodeTracksAListenerBeforeItMoves() {
+        createGreenPool();
+        cluster.node(N3).ovs.refuses = true;
+        moveListener("green");
+        cluster.run(SHORT);
+        assertEquals(WEB, listener(N2).poolId());
+        assertTrue(listener(N2).reaches(2));
+        assertFalse(GenerationVerifications.settled(cluster.node(N2).state(), 2, 0, cluster.now()));
+
+        cluster.node(N3).ovs.refuses = false;
+        cluster.until(() -> listener(N2).poolId() == 2, Duration.ofMillis(800));
+        assertEquals(Map.of(), cluster.log.state().handovers().unconfirmed());
+    }
+
+    @Test
+    void listenerWaitsTwoSecondsForANodeThatOnlyHasThePoolsHandover() {
+        drain("be1");
+        cluster.run(SHORT);
+        cluster.node(N3).ovs.refuses = true;
+        cluster.log.operator(new Command.UpdatePool("web", PoolFields.AFFINITY_TIMEOUT.to(Optional.of(TIMEOUT))));
+        cluster.run(Duration.ofMillis(1900));
+        assertEquals(HashFields.FIVE_TUPLE, listener(N2).hash());
+        assertEquals(Optional.empty(), tracking(N2).affinity());
+
+        cluster.until(() -> listener(N2).hash() == HashFields.SOURCE_ADDRESS, SHORT);
+        assertTrue(tracking(N2).affinity().isPresent());
+        assertEquals(Set.of(N3), cluster.log.state().handovers().unconfirmed().keySet());
+    }
+
+    @Test
+    void movedListenerReachesItsFormerPoolUntilTheEnd() {
+        createGreenPool();
+        moveListener("green");
         cluster.run(SHORT);
         Supplier<Optional<ListenerHandover>> handover = () -> cluster.node(N2)
                 .state()

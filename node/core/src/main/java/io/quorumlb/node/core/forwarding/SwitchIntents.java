@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.pool.ListenerWayChange.Held;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
 import io.quorumlb.consensus.pool.PreviousOwners;
@@ -274,16 +275,19 @@ public final class SwitchIntents {
                 ReplicationPaths.desired(step, segments)));
     }
 
-    private static ServedListener served(StepContext step, Listener listener) {
+    /** Returns a listener as the switch must serve it. During step 1 of a change it keeps its former pool and hash. */
+    public static ServedListener served(StepContext step, Listener listener) {
         Model model = step.log.cluster().model();
+        Optional<Held> held = step.log.cluster().heldWay(listener.id()).filter(way -> step.datapath.serving().containsKey(way.pool()));
+        int poolId = held.map(Held::pool).orElse(listener.poolId());
         return new ServedListener(
                 listener.id(),
-                listener.poolId(),
+                poolId,
                 listener.vip(),
                 listener.traffic(),
-                model.hashOf(listener),
+                held.map(Held::hash).orElseGet(() -> model.hashOf(listener)),
                 listener.whenEmpty(),
-                model.fallbackOf(listener).map(Pool::id),
+                model.fallbackOf(listener).map(Pool::id).filter(fallback -> fallback != poolId),
                 listener.affinity() == Affinity.REMEMBERED,
                 listener.connectionRate(),
                 model.forwardingOf(listener.poolId()),

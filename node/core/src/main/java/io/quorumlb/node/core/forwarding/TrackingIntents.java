@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
+import io.quorumlb.maglev.HashFields;
 import io.quorumlb.ovs.connection.ClientAffinity;
 import io.quorumlb.ovs.connection.ListenerHandover;
 import io.quorumlb.ovs.connection.PoolTracking;
@@ -40,8 +41,16 @@ final class TrackingIntents {
                 .pools()
                 .find(poolId)
                 .flatMap(Pool::affinityTimeout)
+                .filter(_ -> !awaitsSourceHash(cluster, poolId))
                 .map(timeout -> tracking.with(new ClientAffinity(timeout, keepingClients(cluster, generation))))
                 .orElse(tracking);
+    }
+
+    /** Affinity begins in step 2, because until then the nodes could record different members for one client. */
+    private static boolean awaitsSourceHash(ClusterState cluster, int poolId) {
+        return cluster.listenerOrder(poolId).stream()
+                .flatMap(listener -> cluster.heldWay(listener).stream())
+                .anyMatch(held -> held.pool() == poolId && held.hash() != HashFields.SOURCE_ADDRESS);
     }
 
     /** Returns the members that receive traffic, and the drained ones that pass their check. */

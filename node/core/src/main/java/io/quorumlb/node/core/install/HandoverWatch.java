@@ -4,11 +4,14 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.HandoverGroup;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.pool.PoolHandover;
+import io.quorumlb.node.core.forwarding.SwitchIntents;
 import io.quorumlb.node.core.install.state.HandoverWatchState;
 import io.quorumlb.node.core.install.state.HandoverWatchState.Progress;
 import io.quorumlb.node.core.memo.DecisionInputs;
+import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.time.Duration;
 import java.util.Optional;
@@ -29,12 +32,14 @@ public final class HandoverWatch {
     private final StepContext step;
     private final ClusterState cluster;
     private final SortedMap<Integer, ServedPool> verified;
+    private final SortedMap<Integer, ServedListener> verifiedListeners;
     private final boolean inTraffic;
 
     private HandoverWatch(StepContext step) {
         this.step = step;
         this.cluster = step.log.cluster();
         this.verified = step.datapath.comparison().verifiedPools();
+        this.verifiedListeners = cluster.handovers().listeners().isEmpty() ? new TreeMap<>() : step.datapath.comparison().verifiedListeners();
         this.inTraffic = cluster.nodes().isForwarding(step.settings.self())
                 && step.state().ready();
     }
@@ -71,7 +76,7 @@ public final class HandoverWatch {
     private Progress check(int pool, PoolHandover handover, Optional<Progress> known, Duration timeout) {
         Progress last = known.filter(progress -> progress.revision() == handover.revision())
                 .orElseGet(() -> new Progress(handover.revision(), false, step.now, false));
-        boolean installed = last.installed() || isInstalled(pool, handover);
+        boolean installed = last.installed() || (isInstalled(pool, handover) && hasListeners(pool));
         boolean readable = step.datapath.snapshot().isPresent();
         MonotonicTime activeAt = inTraffic && !(last.installed() && readable)
                 ? step.now
@@ -83,6 +88,14 @@ public final class HandoverWatch {
         // The leader waits for both.
         step.dirty |= installed != last.installed() || quiet != last.quiet();
         return new Progress(handover.revision(), installed, activeAt, quiet);
+    }
+
+    /** Returns true if the switch tracks the pool's listeners that are in a handover, except quarantined ones. */
+    private boolean hasListeners(int pool) {
+        return cluster.listenersReaching(pool).stream()
+                .filter(listener -> cluster.handovers().listeners().containsKey(listener.id())
+                        && step.datapath.quarantine().of(Defect.Scope.LISTENER, listener.id()).isEmpty())
+                .allMatch(listener -> SwitchIntents.served(step, listener).equals(verifiedListeners.get(listener.id())));
     }
 
     private boolean isInstalled(int pool, PoolHandover handover) {

@@ -56,7 +56,7 @@ final class TableGaps {
         long revision = step.log.cluster().handovers().unconfirmed().getOrDefault(step.settings.self(), 0L);
         if (revision > table.unconfirmedRevision()) {
             step.datapath = step.datapath.withTable(table.withUnconfirmedRevision(revision));
-            open(step, Kind.POSSIBLE, "slots moved without its confirmation");
+            open(step, Kind.POSSIBLE, "traffic moved without its confirmation");
         }
     }
 

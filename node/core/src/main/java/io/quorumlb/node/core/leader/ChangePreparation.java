@@ -17,6 +17,7 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +43,8 @@ final class ChangePreparation {
     /** Returns true if a planned generation may be proposed now. Otherwise advances its preparation. */
     static boolean advance(StepContext step, Pool pool, Command.CommitGeneration planned) {
         ClusterState cluster = step.log.cluster();
-        if (planned.handoverFrom() == 0 || !cluster.usesConnectionTable(pool.id())) {
+        // A generation that refills a pool takes no slot from a member, but may move listeners.
+        if ((planned.handoverFrom() == 0 && !cluster.empty(pool.id())) || !cluster.usesConnectionTable(pool.id())) {
             return true;
         }
         var track = new Command.TrackSlots(planned);
@@ -67,8 +69,18 @@ final class ChangePreparation {
             }
             return false;
         }
-        List<NodeView> silent = unconfirmed(step, pool);
-        if (!overdue && silent.stream().anyMatch(NodeView::reachable)) {
+        return isConfirmed(step, List.of(pool), preparation.since());
+    }
+
+    /**
+     * Returns true once all reachable nodes have installed the pools' handovers, or the wait is over. It then records
+     * the other nodes.
+     *
+     * @param since the start of the wait
+     */
+    static boolean isConfirmed(StepContext step, List<Pool> pools, MonotonicTime since) {
+        List<NodeView> silent = unconfirmed(step, pools);
+        if (!step.now.reached(since.plus(WAIT_MAX)) && silent.stream().anyMatch(NodeView::reachable)) {
             return false;
         }
         if (!silent.isEmpty()) {
@@ -77,8 +89,8 @@ final class ChangePreparation {
             step.logEvent(
                     Severity.WARNING,
                     "tracking-unconfirmed",
-                    "slots move before every node has confirmed that it tracks them pool=%s nodes=%s",
-                    pool.name(),
+                    "traffic moves before every node has confirmed that it tracks it pool=%s nodes=%s",
+                    pools.stream().map(Pool::name).collect(Collectors.joining(",")),
                     nodes.stream().map(NodeId::value).collect(Collectors.joining(",")));
             step.emit(new NodeEffect.Propose(new Command.RecordUnconfirmed(nodes)));
         }
@@ -96,21 +108,18 @@ final class ChangePreparation {
                         || cluster.heldHealth(member).equals(Optional.of(Health.DOWN)));
     }
 
-    /** Returns the forwarding nodes that do not report the pool's handover as installed. */
-    private static List<NodeView> unconfirmed(StepContext step, Pool pool) {
+    /** Returns the forwarding nodes that do not report the pools' handovers as installed. */
+    private static List<NodeView> unconfirmed(StepContext step, List<Pool> pools) {
         NodeState state = step.state();
-        long revision = state.cluster()
-                .handovers()
-                .pools()
-                .find(pool.id())
-                .map(PoolHandover::revision)
-                .orElse(0L);
         return step.settings.nodes().stream()
                 .filter(state.cluster().nodes()::isForwarding)
                 .map(node -> ClusterViews.view(state, node, step.now))
-                .filter(node -> ClusterViews.report(node, pool.id())
-                        .filter(report -> report.handoverRevision() >= revision)
-                        .isEmpty())
+                .filter(node -> !pools.stream().allMatch(pool -> hasInstalled(state.cluster(), node, pool.id())))
                 .toList();
+    }
+
+    private static boolean hasInstalled(ClusterState cluster, NodeView node, int poolId) {
+        long revision = cluster.handovers().pools().find(poolId).map(PoolHandover::revision).orElse(0L);
+        return ClusterViews.report(node, poolId).filter(report -> report.handoverRevision() >= revision).isPresent();
     }
 }

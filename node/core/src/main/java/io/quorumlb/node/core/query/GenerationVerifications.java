@@ -61,13 +61,14 @@ public final class GenerationVerifications {
     }
 
     /**
-     * Returns true if the revision is applied and, given the latest observations, no further generation is due for the
-     * pool.
+     * Returns true if the revision is applied and, given the latest observations, no further generation or move of a
+     * listener is due for the pool.
      */
     public static boolean settled(NodeState state, int poolId, long revision, MonotonicTime now) {
         Pool pool = state.cluster().model().pools().get(poolId);
         return pool != null
                 && state.cluster().revision() >= revision
+                && !state.cluster().hasHeldListener(poolId)
                 && settled(GenerationProposer.plan(state, pool, now));
     }
 

@@ -3,6 +3,7 @@ package io.quorumlb.node.core.install.state;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -145,6 +146,17 @@ public record SwitchComparison(
                 .ifPresent(intent -> intent.pools().forEach(pool -> pools.put(pool.id(), pool)));
         known.ifPresent(lastMatched -> pools.keySet().removeAll(lastMatched.suspects()));
         return pools;
+    }
+
+    /** Returns the listeners whose flows are verified, by ID. */
+    public SortedMap<Integer, ServedListener> verifiedListeners() {
+        SortedMap<Integer, ServedListener> listeners = new TreeMap<>();
+        Optional<Basis> known = basis.filter(Basis::current);
+        known.map(Basis::intent)
+                .or(() -> verified)
+                .ifPresent(intent -> intent.listeners().forEach(listener -> listeners.put(listener.id(), listener)));
+        known.ifPresent(lastMatched -> listeners.values().removeIf(listener -> lastMatched.suspects().contains(listener.poolId())));
+        return listeners;
     }
 
     SwitchComparison matched(SwitchIntent intent) {

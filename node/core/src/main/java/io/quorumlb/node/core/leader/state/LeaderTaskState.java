@@ -25,6 +25,7 @@ import java.util.TreeSet;
  * @param nextTagProposal the earliest time of the next proposal of a connection tag
  * @param nextHandoverCheck the next check of connection handovers and pool upgrades
  * @param learningSince the handover revisions that this leader has seen during UDP learning, with the time
+ * @param listenerMove the wait for the nodes to track changed listeners
  * @param leaderless the reachable nodes that report no leader, with the time since
  * @param steppedDownFor the nodes that were leaderless when this node last led; kept across terms until they receive
  *     the Raft log
@@ -40,9 +41,19 @@ public record LeaderTaskState(
         MonotonicTime nextTagProposal,
         MonotonicTime nextHandoverCheck,
         SortedMap<Long, MonotonicTime> learningSince,
+        Optional<ListenerMove> listenerMove,
         SortedMap<NodeId, MonotonicTime> leaderless,
         SortedSet<NodeId> steppedDownFor)
         implements LeaderTaskStateBuilder.With {
+    /**
+     * Step 1 of a change of listeners.
+     *
+     * @param revision the handover revision of the last change that it covers
+     * @param since the start of the wait
+     * @param retryAt the earliest time of another proposal to move them
+     */
+    public record ListenerMove(long revision, MonotonicTime since, MonotonicTime retryAt) {}
+
     public LeaderTaskState {
         learningSince = Collections.unmodifiableSortedMap(new TreeMap<>(learningSince));
         leaderless = Collections.unmodifiableSortedMap(new TreeMap<>(leaderless));
@@ -60,6 +71,7 @@ public record LeaderTaskState(
                 now,
                 now,
                 new TreeMap<>(),
+                Optional.empty(),
                 new TreeMap<>(),
                 new TreeSet<>());
     }

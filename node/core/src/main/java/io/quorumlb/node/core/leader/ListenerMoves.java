@@ -1,0 +1,59 @@
+package io.quorumlb.node.core.leader;
+
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.pool.ListenerWayChange;
+import io.quorumlb.node.core.leader.state.LeaderTaskState.ListenerMove;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.StepContext;
+import java.time.Duration;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
+
+/** Step 2 of a listener's change, on the leader: moves its new connections once the nodes track the listener. */
+public final class ListenerMoves {
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    private ListenerMoves() {}
+
+    /** Shares the scan timer with {@link GenerationProposer}, which runs next and resets it. */
+    public static void tick(StepContext step) {
+        if (!GenerationProposer.isScanDue(step)) {
+            return;
+        }
+        ClusterState cluster = step.log.cluster();
+        List<ListenerWayChange> held = cluster.handovers().listeners().values().stream()
+                .filter(change -> change.held().isPresent())
+                .toList();
+        boolean leads = step.log.leadership() instanceof Leadership.Leading && step.log.caughtUp();
+        Optional<ListenerMove> move = leads && !held.isEmpty() ? Optional.of(advance(step, held)) : Optional.empty();
+        step.leaderTasks = step.leaderTasks.withListenerMove(move);
+    }
+
+    /** Listeners that change during a wait get the next one, so that they neither prolong it nor skip their own. */
+    private static ListenerMove advance(StepContext step, List<ListenerWayChange> held) {
+        LongSummaryStatistics revisions = held.stream().mapToLong(ListenerMoves::revision).summaryStatistics();
+        ListenerMove move = step.leaderTasks
+                .listenerMove()
+                .filter(begun -> begun.revision() >= revisions.getMin())
+                .orElseGet(() -> new ListenerMove(revisions.getMax(), step.now, step.now));
+        List<Pool> pools = held.stream()
+                .filter(change -> revision(change) <= move.revision())
+                .flatMap(change -> change.pools().stream())
+                .distinct()
+                .flatMap(pool -> step.log.cluster().model().pools().find(pool).stream())
+                .toList();
+        if (!step.now.reached(move.retryAt()) || !ChangePreparation.isConfirmed(step, pools, move.since())) {
+            return move;
+        }
+        step.emit(new NodeEffect.Propose(new Command.MoveListeners(move.revision())));
+        return new ListenerMove(move.revision(), move.since(), step.now.plus(RETRY));
+    }
+
+    private static long revision(ListenerWayChange change) {
+        return change.held().orElseThrow().revision();
+    }
+}
