@@ -95,16 +95,12 @@ final class FormerPools {
         }
         List<ReplyKey> keys =
                 members.stream().map(member -> new ReplyKey(listener, member)).toList();
-        // A listener that sets the member port, or has a port range, gives members of one host the same key.
-        SortedMap<IpAddress, ReplyKeyIndex> own = new TreeMap<>();
         for (ReplyKey key : keys) {
             List<ReplyKey> others = at(taken, key).overlapping(key);
-            if (others.size() >= ReplyKey.SHARING_MAX
-                    || !others.stream().allMatch(key::shares)
-                    || !at(own, key).overlapping(key).isEmpty()) {
+            boolean sharesPort = others.size() < ReplyKey.SHARING_MAX && others.stream().allMatch(key::shares);
+            if (!sharesPort && !others.stream().allMatch(key::hasSameListener)) {
                 return false;
             }
-            at(own, key).add(key);
         }
         keys.forEach(key -> at(taken, key).add(key));
         return true;

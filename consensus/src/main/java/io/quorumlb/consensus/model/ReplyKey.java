@@ -61,6 +61,14 @@ public record ReplyKey(Listener listener, Member member) {
                                 other.listener.traffic(), member.key().port());
     }
 
+    /**
+     * Returns true if both keys belong to one listener. If they overlap, their replies get the same translation, so a
+     * handover need not tell their members apart.
+     */
+    public boolean hasSameListener(ReplyKey other) {
+        return listener.id() == other.listener.id();
+    }
+
     /** Returns true if a packet could match both keys. */
     public boolean overlaps(ReplyKey other) {
         return member.key().address().equals(other.member.key().address())

@@ -14,6 +14,7 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.HandoverGroup;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
@@ -257,12 +258,13 @@ class ListenerHandoversTest {
     }
 
     @Test
-    void formerPoolYieldsToAConfiguredMemberWithTheSameReplies() {
-        cluster.setListener("www", "green", listener -> listener.withTraffic(Traffic.range(Protocol.TCP, 80, 90)));
-        cluster.add("green", 13);
-        assertEquals(Set.of(WEB, green), change().pools());
+    void formerPoolYieldsOnlyToAnotherListenerWithTheSameReplies() {
+        Traffic range = Traffic.range(Protocol.TCP, 80, 90);
+        cluster.setListener("www", "green", listener -> listener.withTraffic(range));
         web.apply(new Command.CreateMember(
                 "green", "p2", new Member(0, 0, 0, "g", MemberKey.parse("10.20.0.1:9090"), 1, AdminState.ENABLED)));
+        assertEquals(Set.of(WEB, green), change().pools());
+        web.apply(new Command.CreateListener("green", TestObjects.listener(0, "second", IpAddress.parse("10.99.0.11"), Protocol.TCP, 80, 0).withTraffic(range)));
         assertEquals(Set.of(green), change().pools());
         assertEquals(List.of(), web.state.listenerOrder(WEB));
     }

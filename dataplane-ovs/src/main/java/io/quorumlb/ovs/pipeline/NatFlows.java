@@ -1,13 +1,16 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** The flows of {@code nat} pools. Translation is stateless in both directions, so any node can forward any packet. */
 final class NatFlows implements ForwardingFlows {
@@ -36,13 +39,43 @@ final class NatFlows implements ForwardingFlows {
     @Override
     public void addPool(ServedPool pool, List<ServedListener> listeners) {
         SortedMap<Integer, SharedPorts> byPort = new TreeMap<>();
+        SortedMap<Integer, Set<ReplySource>> covered = new TreeMap<>();
+        listeners.stream()
+                .filter(listener -> listener.handover().isPresent())
+                .forEach(listener -> covered.put(listener.id(), coveredElsewhere(pool, listener)));
         for (ServedMember member : pool.members()) {
             SharedPorts shared = byPort.computeIfAbsent(member.port(), port -> new SharedPorts(pool, port, listeners));
             SegmentPort segment = intent.segments().get(member.segment());
             if (segment != null) {
-                listeners.forEach(listener ->
-                        NatMemberFlows.add(listener, pool.id(), member, segment.port(), shared, intent.zones(), flows));
+                for (ServedListener listener : listeners) {
+                    var memberFlows = NatMemberFlows.of(listener, pool.id(), member, segment.port(), shared, intent.zones(), flows);
+                    memberFlows.addRequests();
+                    if (!covered.getOrDefault(listener.id(), Set.of()).contains(ReplySource.of(listener, member))) {
+                        memberFlows.addReplies();
+                    }
+                }
             }
         }
+    }
+
+    /** What a reply flow of one listener matches. */
+    private record ReplySource(String segment, IpAddress address, int port) {
+        static ReplySource of(ServedListener listener, ServedMember member) {
+            return new ReplySource(member.segment(), member.address(), listener.memberPort(member));
+        }
+    }
+
+    /**
+     * Returns the replies that another pool of a listener's handover translates. A server may be a member of several,
+     * but a flow can belong to only one: the listener's own pool, or else the one with the lowest ID.
+     */
+    private Set<ReplySource> coveredElsewhere(ServedPool pool, ServedListener listener) {
+        return intent.pools().stream()
+                .filter(other -> pool.id() != listener.poolId()
+                        && listener.reaches(other.id())
+                        && (other.id() == listener.poolId() || other.id() < pool.id()))
+                .flatMap(other -> other.members().stream())
+                .map(member -> ReplySource.of(listener, member))
+                .collect(Collectors.toSet());
     }
 }

@@ -13,6 +13,7 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Tables 13 and 15: DNAT for requests and its reverse for replies. A request gets the member's address and a reply gets
@@ -49,14 +50,14 @@ final class NatMemberFlows {
     }
 
     /**
-     * Adds the flows between a listener and a member of its pool or fallback pool.
+     * Returns a builder of the flows between a listener and a member of a pool that it reaches.
      *
      * @param poolId the member's pool
      * @param port the port of the member's segment
      * @param shared the listeners that share ports of the member
      * @throws IllegalArgumentException if VIP and member have different address families
      */
-    static void add(
+    static NatMemberFlows of(
             ServedListener listener,
             int poolId,
             ServedMember member,
@@ -68,28 +69,31 @@ final class NatMemberFlows {
             throw new IllegalArgumentException("listener %d at %s and member %d at %s have different address families"
                     .formatted(listener.id(), listener.vip(), member.id(), member.address()));
         }
-        new NatMemberFlows(listener, poolId, member, port, shared, zones, flows).add();
+        return new NatMemberFlows(listener, poolId, member, port, shared, zones, flows);
     }
 
-    private void add() {
+    void addRequests() {
         Action toMember = Headers.setDestination(member.address());
+        Optional<Protocol> transport = listener.traffic().transport();
+        Match match = transport.map(known -> Headers.transport(family, known)).orElseGet(() -> Headers.ip(family));
+        if (listener.singlePort().isPresent()) {
+            addRequest(match, toMember, new Action.SetField(Headers.destinationPort(transport()), listener.memberPort(member)));
+        } else {
+            addRequest(match, toMember);
+        }
+    }
+
+    void addReplies() {
         Action fromVip = Headers.setSource(listener.vip());
         switch (listener.traffic()) {
-            case Traffic.Ports(Protocol transport, PortRange(int first, int last), var memberPort)
-            when first == last -> {
-                int to = memberPort.orElse(member.port());
-                addRequest(
-                        Headers.transport(family, transport),
-                        toMember,
-                        new Action.SetField(Headers.destinationPort(transport), to));
+            case Traffic.Ports(Protocol transport, PortRange(int first, int last), var _)
+            when first == last ->
                 addReply(
                         TrafficPriority.SINGLE,
-                        Headers.transport(family, transport).with(Headers.sourcePort(transport), to),
+                        Headers.transport(family, transport).with(Headers.sourcePort(transport), listener.memberPort(member)),
                         fromVip,
                         new Action.SetField(Headers.sourcePort(transport), first));
-            }
             case Traffic.Ports(Protocol transport, PortRange(int first, int last), var _) -> {
-                addRequest(Headers.transport(family, transport), toMember);
                 for (PortBlocks.Block block : PortBlocks.of(first, last)) {
                     addReply(
                             TrafficPriority.RANGE,
@@ -98,14 +102,9 @@ final class NatMemberFlows {
                             fromVip);
                 }
             }
-            case Traffic.AllPorts(Protocol transport) -> {
-                addRequest(Headers.transport(family, transport), toMember);
+            case Traffic.AllPorts(Protocol transport) ->
                 addReply(TrafficPriority.ALL_PORTS, Headers.transport(family, transport), fromVip);
-            }
-            case Traffic.Everything() -> {
-                addRequest(Headers.ip(family), toMember);
-                addReply(TrafficPriority.EVERYTHING, Headers.ip(family), fromVip);
-            }
+            case Traffic.Everything() -> addReply(TrafficPriority.EVERYTHING, Headers.ip(family), fromVip);
         }
     }
 

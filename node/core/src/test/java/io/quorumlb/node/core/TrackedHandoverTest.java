@@ -32,6 +32,8 @@ import io.quorumlb.ovs.connection.ListenerHandover;
 import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.pipeline.FlowCounterKey;
+import io.quorumlb.ovs.pipeline.Pipeline;
+import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.time.Duration;
@@ -41,6 +43,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
@@ -320,9 +323,7 @@ class TrackedHandoverTest {
         assertTrue(listener(N2).reaches(2));
         assertFalse(GenerationVerifications.settled(cluster.node(N2).state(), 2, 0, cluster.now()));
 
-        cluster.node(N3).ovs.refuses = false;
-        cluster.until(() -> listener(N2).poolId() == 2, Duration.ofMillis(800));
-        assertEquals(Map.of(), cluster.log.state().handovers().unconfirmed());
+        cluster.until(() -> listener(N2).poolId() == 2, Duration.ofSeconds(2));
     }
 
     @Test
@@ -341,6 +342,24 @@ class TrackedHandoverTest {
     }
 
     @Test
+    void serverThatFollowsItsListenerKeepsItsConnectionsAndOneReplyFlow() {
+        createGreenPool();
+        moveListener("green");
+        cluster.log.operator(new Command.DeleteMember("web", "be1"));
+        cluster.log.operator(new Command.CreateMember(
+                "green", "p2", new Member(0, 0, 0, "g2", MemberKey.parse("10.20.0.2:8080"), 1, AdminState.ENABLED)));
+        cluster.answers(6, true);
+        cluster.run(Duration.ofSeconds(3));
+
+        SwitchIntent intent = cluster.node(N2).state().datapath().verified().orElseThrow();
+        assertTrue(listener(N2).reaches(WEB));
+        assertTrue(intent.pool(WEB).orElseThrow().members().stream().anyMatch(member -> member.id() == 1));
+        for (int pool : Set.of(WEB, 2)) {
+            assertTrue(Set.copyOf(Pipeline.flows(intent)).containsAll(Pipeline.flows(intent, new TreeSet<>(Set.of(pool)))));
+        }
+    }
+
+    @Test
     void movedListenerReachesItsFormerPoolUntilTheEnd() {
         createGreenPool();
         moveListener("green");
@@ -354,6 +373,8 @@ class TrackedHandoverTest {
                 .getFirst()
                 .handover();
         assertEquals(WEB, handover.get().orElseThrow().previousPool());
+        assertEquals(2, listener(N2).poolId());
+        assertEquals(Map.of(), cluster.log.state().handovers().unconfirmed());
         assertNotEquals(0, tracking(N2).epoch());
         assertEndsAfter(TIMEOUT);
         cluster.run(SHORT);

@@ -15,20 +15,24 @@ import io.quorumlb.consensus.plan.Planner;
 import io.quorumlb.consensus.plan.Verdict;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.node.api.pool.Listings;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.api.write.ForwardingWarnings;
+import io.quorumlb.node.api.write.WarnedWrites;
 import io.quorumlb.node.core.ClusterFixture;
 import io.quorumlb.node.core.FakeLog;
 import io.quorumlb.node.core.NodeCore;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.proto.v1.CreateMemberResponse;
 import io.quorumlb.proto.v1.ListPoolsRequest;
 import io.quorumlb.proto.v1.RunningHandover;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -92,9 +96,14 @@ class HandoverApiTest {
     }
 
     @Test
-    void memberWithTheRepliesOfAFormerPoolWarns() {
-        log.operator(move(Traffic.range(Protocol.TCP, 80, 90)));
-        List<String> warnings = warnings(member("g2", "10.20.0.2:9090"));
+    void memberWhoseRepliesAnotherListenerWouldTakeWarns() {
+        Traffic range = Traffic.range(Protocol.TCP, 80, 90);
+        log.operator(move(range));
+        Command sameServer = member("g2", "10.20.0.2:9090");
+        assertEquals(Optional.empty(), WarnedWrites.createMember(sameServer, log.state()).response());
+        log.operator(new Command.CreateListener("green", TestObjects.listener(0, "other", IpAddress.parse("10.99.0.11"), Protocol.TCP, 80, 0).withTraffic(range)));
+        List<String> warnings = assertInstanceOf(CreateMemberResponse.class,
+                WarnedWrites.createMember(sameServer, log.state()).response().orElseThrow()).getWarningsList();
         assertEquals(1, warnings.size());
         assertTrue(
                 warnings.getFirst().contains("in pool web, because the switches could not tell"), warnings::toString);

@@ -88,17 +88,19 @@ final class DeletedMembers {
         List<ReplyKey> own = keys(cluster, pool.id(), departed);
         if (otherFamily
                 || own.stream()
-                        .anyMatch(key ->
-                                taken.overlapping(key).stream().anyMatch(other -> !isSame(departed, other.member())))) {
+                        .anyMatch(key -> taken.overlapping(key).stream().anyMatch(other -> conflicts(cluster, key, other)))) {
             return false;
         }
         own.forEach(taken::add);
         return true;
     }
 
-    /** A member that is deleted and re-created keeps its connections, so its replies do not conflict with its own. */
-    private static boolean isSame(Member departed, Member other) {
-        return departed.poolId() == other.poolId() && departed.key().equals(other.key());
+    /** A member that is deleted and re-created keeps its connections, in its pool or in another of a listener's handover. */
+    private static boolean conflicts(ClusterState cluster, ReplyKey departed, ReplyKey other) {
+        boolean recreated = departed.member().poolId() == other.member().poolId()
+                && departed.member().key().equals(other.member().key());
+        return !recreated
+                && !(departed.hasSameListener(other) && cluster.handovers().listeners().containsKey(other.listener().id()));
     }
 
     /** Only NAT matches replies by the member's address and port, so the other modes have no keys. */

@@ -10,6 +10,7 @@ import io.quorumlb.node.api.request.MemberCommands;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.proto.v1.CreateListenerRequest;
 import io.quorumlb.proto.v1.CreateListenerResponse;
+import io.quorumlb.proto.v1.CreateMemberResponse;
 import io.quorumlb.proto.v1.DeleteListenerRequest;
 import io.quorumlb.proto.v1.DeleteListenerResponse;
 import io.quorumlb.proto.v1.DeletePoolRequest;
@@ -37,6 +38,15 @@ public final class WarnedWrites {
                         CreateListenerResponse.newBuilder()
                                 .addAllWarnings(warnings)
                                 .build());
+    }
+
+    public static WritePlan createMember(Command command, ClusterState cluster) {
+        List<String> warnings = cluster.handovers().listeners().isEmpty()
+                ? List.of()
+                : FormerPoolWarnings.between(cluster, StateMachine.apply(cluster, command).state());
+        return warnings.isEmpty()
+                ? WritePlan.of(command)
+                : WritePlan.of(command, CreateMemberResponse.newBuilder().addAllWarnings(warnings).build());
     }
 
     public static WritePlan of(DeleteListenerRequest request, ClusterState cluster) {
