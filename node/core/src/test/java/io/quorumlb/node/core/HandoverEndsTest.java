@@ -13,6 +13,7 @@ import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.net.Protocol;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -80,6 +81,23 @@ class HandoverEndsTest {
                 Remembered.NOTHING,
                 current().remembered(),
                 "who is silent for a while now has no other chance to be heard");
+    }
+
+    @Test
+    void poolThatKeepsChangingSwitchesToTheConnectionTableAfterADay() {
+        cluster.admin("be1", AdminState.DRAINED);
+        cluster.run(Duration.ofSeconds(2));
+        cluster.log.operator(new Command.SetConnectionTag(7));
+        cluster.run(Duration.ofSeconds(2));
+        for (AdminState next : List.of(AdminState.ENABLED, AdminState.DRAINED)) {
+            assertFalse(cluster.log.state().usesConnectionTable(ClusterFixture.WEB));
+            // The change comes before the nodes can report silence.
+            cluster.admin("be1", next);
+            cluster.tick(Duration.ofHours(13));
+            cluster.run(Duration.ofSeconds(10));
+        }
+        assertTrue(cluster.log.state().usesConnectionTable(ClusterFixture.WEB));
+        assertTrue(cluster.log.state().handovers().pools().containsKey(ClusterFixture.WEB), "the last drain is tracked");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.leader;
 
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Pool;
@@ -44,6 +45,9 @@ public final class HandoverEnds {
     private HandoverEnds() {}
 
     public static void tick(StepContext step) {
+        if (step.leaderTasks.taggedSince().isEmpty() && step.log.cluster().connectionTag().isPresent()) {
+            step.leaderTasks = step.leaderTasks.withTaggedSince(Optional.of(step.now));
+        }
         if (!(step.log.leadership() instanceof Leadership.Leading)
                 || !step.log.caughtUp()
                 || !step.now.reached(step.leaderTasks.nextHandoverCheck())) {
@@ -73,6 +77,31 @@ public final class HandoverEnds {
         due.forEach(next -> GenerationProposer.propose(step, next.pool(), next.command(), 0, 0));
     }
 
+    /**
+     * Ends the pool's handover before a planned change, if the connection table has been available for a day. Each change
+     * starts the timers again, so a pool that changes often would otherwise never use the table. Just before a change,
+     * the fewest connections depend on the handover.
+     *
+     * @return true if it proposed the end; the change is planned again after it
+     */
+    static boolean endBeforeChange(StepContext step, Pool pool) {
+        ClusterState cluster = step.log.cluster();
+        if (!isInHandover(step, pool)
+                || step.leaderTasks.taggedSince().filter(since -> step.now.reached(since.plus(LENGTH))).isEmpty()
+                || hasOverride(step, pool)) {
+            return false;
+        }
+        PoolGeneration last = cluster.generation(pool.id()).orElseThrow();
+        // A generation cannot repeat a table with a deleted member.
+        boolean repeatable = last.eligible().stream()
+                .allMatch(member -> cluster.model().members().find(member.id()).filter(it -> !it.retired()).isPresent());
+        if (repeatable) {
+            String reason = "handover ended: the replicated connection table takes over a day after the upgrade";
+            GenerationProposer.propose(step, pool, command(step, last, 0, Remembered.NOTHING, reason), 0, 0);
+        }
+        return repeatable;
+    }
+
     private static boolean isInHandover(StepContext step, Pool pool) {
         return step.log
                 .cluster()
@@ -97,9 +126,12 @@ public final class HandoverEnds {
 
     /** What is planned comes first, and what an operator has let pass counts for the present generation only. */
     static boolean isQuiescent(StepContext step, Pool pool) {
+        return !hasOverride(step, pool) && !(GenerationProposer.plan(step.state(), pool, step.now) instanceof Plan.Commit);
+    }
+
+    private static boolean hasOverride(StepContext step, Pool pool) {
         long present = step.log.cluster().generationNumber(pool.id());
-        return pool.override().filter(word -> word.baseGeneration() == present).isEmpty()
-                && !(GenerationProposer.plan(step.state(), pool, step.now) instanceof Plan.Commit);
+        return pool.override().filter(override -> override.baseGeneration() == present).isPresent();
     }
 
     /** The connections of one that was silent before the change have long come to the others. */

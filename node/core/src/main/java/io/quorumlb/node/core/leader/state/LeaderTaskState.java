@@ -26,6 +26,7 @@ import java.util.TreeSet;
  * @param nextHandoverCheck the next check of connection handovers and pool upgrades
  * @param learningSince the handover revisions that this leader has seen during UDP learning, with the time
  * @param listenerMove the wait for the nodes to track changed listeners
+ * @param taggedSince the time at which this process first saw the cluster's connection tag
  * @param leaderless the reachable nodes that report no leader, with the time since
  * @param steppedDownFor the nodes that were leaderless when this node last led; kept across terms until they receive
  *     the Raft log
@@ -42,6 +43,7 @@ public record LeaderTaskState(
         MonotonicTime nextHandoverCheck,
         SortedMap<Long, MonotonicTime> learningSince,
         Optional<ListenerMove> listenerMove,
+        Optional<MonotonicTime> taggedSince,
         SortedMap<NodeId, MonotonicTime> leaderless,
         SortedSet<NodeId> steppedDownFor)
         implements LeaderTaskStateBuilder.With {
@@ -71,6 +73,7 @@ public record LeaderTaskState(
                 now,
                 now,
                 new TreeMap<>(),
+                Optional.empty(),
                 Optional.empty(),
                 new TreeMap<>(),
                 new TreeSet<>());
