@@ -434,6 +434,16 @@ public sealed interface Command {
         }
     }
 
+    /**
+     * Replaces the list of failed nodes that have no gateway addresses. A returning node learns from it that its switch
+     * has missed copies of connections.
+     */
+    record SetFailedNodes(SortedSet<NodeId> nodes) implements Command {
+        public SetFailedNodes {
+            nodes = Collections.unmodifiableSortedSet(new TreeSet<>(nodes));
+        }
+    }
+
     /** Records the nodes that did not confirm step 1 of a planned change in time. */
     record RecordUnconfirmed(SortedSet<NodeId> nodes) implements Command {
         public RecordUnconfirmed {

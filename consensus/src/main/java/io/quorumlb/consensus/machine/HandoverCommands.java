@@ -98,6 +98,10 @@ final class HandoverCommands {
         return done(state, state.handovers().withRevision(revision).withUnconfirmed(unconfirmed));
     }
 
+    static ApplyResult setFailedNodes(ClusterState state, SortedSet<NodeId> nodes) {
+        return done(state, state.handovers().withFailedNodes(nodes));
+    }
+
     private static ApplyResult done(ClusterState state, Handovers next) {
         return new ApplyResult(state.withHandovers(next), new Outcome.Done(0, state.revision()));
     }

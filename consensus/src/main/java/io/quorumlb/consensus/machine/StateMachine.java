@@ -84,6 +84,7 @@ public final class StateMachine {
             case Command.EndLearning(long revision) -> HandoverCommands.endLearning(state, revision);
             case Command.EndHandovers end -> HandoverCommands.end(state, end);
             case Command.RecordUnconfirmed(var nodes) -> HandoverCommands.recordUnconfirmed(state, nodes);
+            case Command.SetFailedNodes(var nodes) -> HandoverCommands.setFailedNodes(state, nodes);
             case Command.SetService set -> NodeServiceCommands.set(state, set);
             case Command.BootstrapCluster bootstrap -> MembershipCommands.bootstrap(state, bootstrap);
             case Command.SetNode set -> MembershipCommands.set(state, set);

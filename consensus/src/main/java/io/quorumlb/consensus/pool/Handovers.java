@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  *     emptied when no handover is left
  * @param cut the IDs of the members that were drained and then deleted, while they still own slots; unlike other
  *     deleted members, they lose their connections when those slots move
+ * @param failedNodes the nodes without gateway addresses whose gateways would have failed over
  */
 @RecordBuilder
 public record Handovers(
@@ -37,17 +38,18 @@ public record Handovers(
         IdMap<ListenerWayChange> listeners,
         IdMap<List<Integer>> listenerOrders,
         SortedMap<NodeId, Long> unconfirmed,
-        SortedSet<Integer> cut)
+        SortedSet<Integer> cut, SortedSet<NodeId> failedNodes)
         implements HandoversBuilder.With {
     /** The state of a cluster that uses the released flows. */
     public static final Handovers NONE =
-            new Handovers(0, 0, 0, IdMap.empty(), IdMap.empty(), IdMap.empty(), new TreeMap<>(), new TreeSet<>());
+            new Handovers(0, 0, 0, IdMap.empty(), IdMap.empty(), IdMap.empty(), new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
 
     private static final int EPOCH_MAX = 65_535;
 
     public Handovers {
         unconfirmed = Collections.unmodifiableSortedMap(new TreeMap<>(unconfirmed));
         cut = Collections.unmodifiableSortedSet(new TreeSet<>(cut));
+        failedNodes = Collections.unmodifiableSortedSet(new TreeSet<>(failedNodes));
     }
 
     /**
@@ -98,7 +100,7 @@ public record Handovers(
     /** Omits the tag, which must not reach a log. */
     @Override
     public String toString() {
-        return "Handovers[revision=%d, lastEpoch=%d, pools=%s, listeners=%s, listenerOrders=%s, unconfirmed=%s, cut=%s]"
-                .formatted(revision, lastEpoch, pools, listeners, listenerOrders, unconfirmed, cut);
+        return "Handovers[revision=%d, lastEpoch=%d, pools=%s, listeners=%s, listenerOrders=%s, unconfirmed=%s, cut=%s, failedNodes=%s]"
+                .formatted(revision, lastEpoch, pools, listeners, listenerOrders, unconfirmed, cut, failedNodes);
     }
 }

@@ -79,6 +79,7 @@ public final class EntryCodec {
             case Command.SetConnectionTag(long tag) -> entry.setSetConnectionTag(tag);
             case Command.TrackSlots(var planned) -> entry.setTrackSlots(toWire(planned));
             case Command.MoveListeners(long revision) -> entry.setMoveListeners(revision);
+            case Command.SetFailedNodes failed -> entry.setSetFailedNodes(HandoverCodec.toWire(failed));
             case Command.EndLearning(long revision) -> entry.setEndLearning(revision);
             case Command.EndHandovers end -> entry.setEndHandovers(HandoverCodec.toWire(end));
             case Command.RecordUnconfirmed record -> entry.setRecordUnconfirmed(HandoverCodec.toWire(record));
@@ -207,6 +208,7 @@ public final class EntryCodec {
             case SET_CONNECTION_TAG -> new Command.SetConnectionTag(entry.getSetConnectionTag());
             case TRACK_SLOTS -> new Command.TrackSlots(fromWire(entry.getTrackSlots()));
             case MOVE_LISTENERS -> new Command.MoveListeners(entry.getMoveListeners());
+            case SET_FAILED_NODES -> HandoverCodec.fromWire(entry.getSetFailedNodes());
             case END_LEARNING -> new Command.EndLearning(entry.getEndLearning());
             case END_HANDOVERS -> HandoverCodec.fromWire(entry.getEndHandovers());
             case RECORD_UNCONFIRMED -> HandoverCodec.fromWire(entry.getRecordUnconfirmed());

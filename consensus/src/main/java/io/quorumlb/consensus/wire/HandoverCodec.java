@@ -12,6 +12,7 @@ import io.quorumlb.maglev.TableMember;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.proto.v1.EndHandovers;
 import io.quorumlb.proto.v1.RecordUnconfirmed;
+import io.quorumlb.proto.v1.SetFailedNodes;
 import io.quorumlb.proto.v1.SnapshotLearningSlots;
 import io.quorumlb.proto.v1.SnapshotListenerHandover;
 import io.quorumlb.proto.v1.SnapshotListenerOrder;
@@ -42,22 +43,38 @@ final class HandoverCodec {
 
     static RecordUnconfirmed toWire(Command.RecordUnconfirmed command) {
         return RecordUnconfirmed.newBuilder()
-                .addAllNodes(command.nodes().stream().map(NodeId::value).toList())
+                .addAllNodes(names(command.nodes()))
                 .build();
     }
 
     static Command.RecordUnconfirmed fromWire(RecordUnconfirmed message) {
+        return new Command.RecordUnconfirmed(nodes("record_unconfirmed.nodes", message.getNodesList()));
+    }
+
+    static SetFailedNodes toWire(Command.SetFailedNodes command) {
+        return SetFailedNodes.newBuilder().addAllNodes(names(command.nodes())).build();
+    }
+
+    static Command.SetFailedNodes fromWire(SetFailedNodes message) {
+        return new Command.SetFailedNodes(nodes("set_failed_nodes.nodes", message.getNodesList()));
+    }
+
+    private static List<String> names(SortedSet<NodeId> nodes) {
+        return nodes.stream().map(NodeId::value).toList();
+    }
+
+    private static SortedSet<NodeId> nodes(String field, List<String> names) {
         SortedSet<NodeId> nodes = new TreeSet<>();
-        message.getNodesList()
-                .forEach(node -> nodes.add(WireField.parse("record_unconfirmed.nodes", node, NodeId::new)));
-        return new Command.RecordUnconfirmed(nodes);
+        names.forEach(name -> nodes.add(WireField.parse(field, name, NodeId::new)));
+        return nodes;
     }
 
     static void toWire(Handovers handovers, ClusterSnapshot.Builder message) {
         message.setConnectionTag(handovers.tag())
                 .setHandoverRevision(handovers.revision())
                 .setLastHandoverEpoch(handovers.lastEpoch())
-.addAllCutMemberIds(handovers.cut());
+.addAllCutMemberIds(handovers.cut())
+.addAllFailedNodes(names(handovers.failedNodes()));
         handovers.pools().forEach((id, handover) -> message.addPoolHandovers(toWire(id, handover)));
         handovers.listeners().forEach((id, change) -> message.addListenerHandovers(toWire(id, change)));
         handovers
@@ -94,7 +111,7 @@ final class HandoverCodec {
                 IdMap.of(pools),
                 IdMap.of(listeners),
                 IdMap.of(orders),
-                unconfirmed, new TreeSet<>(message.getCutMemberIdsList()));
+                unconfirmed, new TreeSet<>(message.getCutMemberIdsList()), nodes("snapshot.failed_nodes", message.getFailedNodesList()));
     }
 
     private static SnapshotPoolHandover toWire(int poolId, PoolHandover handover) {

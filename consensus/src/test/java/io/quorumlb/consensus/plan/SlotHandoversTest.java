@@ -356,6 +356,7 @@ class SlotHandoversTest {
         cluster.pool("green", HashAlgoVersion.V2, 11);
         cluster.setListener("dns", "green", listener -> listener.withHash(HashFields.SOURCE_ADDRESS));
         web.apply(new Command.RecordUnconfirmed(new TreeSet<>(List.of(new NodeId("n3")))));
+        web.apply(new Command.SetFailedNodes(new TreeSet<>(List.of(new NodeId("n2")))));
         assertEquals(web.state, SnapshotCodec.fromWire(SnapshotCodec.toWire(web.state)));
     }
 }

@@ -37,6 +37,7 @@ class EveryCommandTest {
         Stream.of(
                         new Command.SetSlotFunction(SlotFunction.DP_HASH),
                         new Command.MoveListeners(7),
+                        new Command.SetFailedNodes(new TreeSet<>(List.of(new NodeId("n3")))),
                         new Command.RemoveNode(new NodeId("n4")),
                         new Command.AssignGateways(moves, moves, "nothing moves"))
                 .forEach(command -> examples.put(command.getClass().getSimpleName(), command));

@@ -20,6 +20,7 @@ import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
@@ -253,6 +254,30 @@ class TableCompletenessTest {
         assertEquals(FILLING, status(N3));
         assertFalse(exports(N3));
         assertEquals(List.of(), n3().wanted(NodeEffect.Announce.class));
+    }
+
+    @Test
+    void hostPauseKeepsANodeWithoutGatewaysOutOfTrafficToo() {
+        SimCluster plain = replicated(SimCluster.converged());
+        plain.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.DIRECT)));
+        for (Segment segment : plain.log.state().model().segments().values()) {
+            plain.log.operator(new Command.SetSegmentGateways(new Segment(0, segment.name(), segment.prefix(), new TreeMap<>())));
+        }
+        plain.admin("be1", AdminState.DRAINED);
+        plain.run(SECOND);
+        var faults = new OwnedVipCluster(plain);
+        NodeDriver node = plain.node(N3);
+        node.muted.add(NodeEffect.PullTable.class);
+
+        faults.kill(N3);
+        plain.run(Duration.ofSeconds(3));
+        faults.healNetwork();
+        node.frozen = false;
+        plain.until(() -> !node.wanted(NodeEffect.PullTable.class).isEmpty(), LIMIT);
+        assertEquals(FILLING, node.report().datapath().table().status());
+
+        node.deliver(new NodeEvent.TableTransferred(node.state().datapath().table().revision(), 0, true));
+        plain.until(() -> plain.log.state().handovers().failedNodes().isEmpty(), LIMIT);
     }
 
     @Test

@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Fails gateways over from a failed node, on the leader, and returns them once their preferred owner has been stable
@@ -45,6 +47,9 @@ public final class GatewayAssignment {
                 stability.put(gateway.home(), NodeStability.NONE);
             }
         }
+        cluster.handovers().failedNodes().stream()
+                .filter(node -> !old.handovers().failedNodes().contains(node))
+                .forEach(node -> stability.put(node, NodeStability.NONE));
         step.gateways = step.gateways.withStability(stability, step.gateways.nextCheck());
         if (!old.movedGateways().equals(cluster.movedGateways())) {
             // Replies now arrive at a node whose switch may have restarted since.
@@ -79,6 +84,7 @@ public final class GatewayAssignment {
             lost.ifPresent(why -> reasons.add(node + " " + why));
             fitness.put(node, lost.isPresent() ? GatewayCandidate.LOST : NodeRatings.candidacy(step, node));
         }
+        recordFailuresWithoutGateways(step, fitness);
         // The gateways of a removed node stay with the other nodes permanently.
         step.log.cluster().gateways().stream()
                 .map(GatewayId::home)
@@ -97,6 +103,28 @@ public final class GatewayAssignment {
                     next.size(),
                     reason);
             step.emit(new NodeEffect.Propose(command));
+        }
+    }
+
+    /** The connection table needs the same verdict for a node that has no gateway to fail over. */
+    private static void recordFailuresWithoutGateways(StepContext step, SortedMap<NodeId, GatewayCandidate> fitness) {
+        ClusterState cluster = step.log.cluster();
+        if (cluster.connectionTag().isEmpty() || !step.now.reached(step.leaderTasks.nextFailureRecord())) {
+            return;
+        }
+        SortedSet<NodeId> before = cluster.handovers().failedNodes();
+        SortedSet<NodeId> failed = new TreeSet<>();
+        fitness.forEach((node, rating) -> {
+            if (rating == GatewayCandidate.LOST || (before.contains(node) && rating != GatewayCandidate.SETTLED)) {
+                failed.add(node);
+            }
+        });
+        if (!failed.isEmpty()) {
+            cluster.gateways().forEach(gateway -> failed.remove(gateway.home()));
+        }
+        if (!failed.equals(before) && NodeRatings.hearsMajority(step)) {
+            step.leaderTasks = step.leaderTasks.withNextFailureRecord(step.now.plus(RETRY));
+            step.emit(new NodeEffect.Propose(new Command.SetFailedNodes(failed)));
         }
     }
 }

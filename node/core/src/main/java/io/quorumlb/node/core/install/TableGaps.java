@@ -108,7 +108,7 @@ final class TableGaps {
             // During an upgrade the other tables have only just begun too.
             open(step, Kind.TOLERATED, "its switch had the flows of feature level 1");
         } else if (isFailedOver(step, step.settings.self()) && cluster.inService(step.settings.self())) {
-            open(step, Kind.TOLERATED, "its gateways had failed over when its controller started");
+            open(step, Kind.TOLERATED, "it counted as failed when its controller started");
         }
     }
 
@@ -169,8 +169,9 @@ final class TableGaps {
                 : step.log.caughtUp() && isFailedOver(step, step.settings.self());
     }
 
+    /** Returns true if the leader has failed the node's gateways over, or would have if it had any. */
     static boolean isFailedOver(StepContext step, NodeId node) {
-        return step.log.cluster().movedGateways().keySet().stream()
+        return step.log.cluster().handovers().failedNodes().contains(node) || step.log.cluster().movedGateways().keySet().stream()
                 .anyMatch(gateway -> gateway.home().equals(node));
     }
 

@@ -23,6 +23,7 @@ import java.util.TreeSet;
  * @param nextClusterSettingsCheck the next check of the settings that the cluster chooses itself: feature level and
  *     slot function
  * @param nextTagProposal the earliest time of the next proposal of a connection tag
+ * @param nextFailureRecord the earliest time of the next proposal of the failed nodes without gateways
  * @param nextHandoverCheck the next check of connection handovers and pool upgrades
  * @param learningSince the handover revisions that this leader has seen during UDP learning, with the time
  * @param listenerMove the wait for the nodes to track changed listeners
@@ -40,6 +41,7 @@ public record LeaderTaskState(
         Optional<MonotonicTime> noneServingSince,
         MonotonicTime nextClusterSettingsCheck,
         MonotonicTime nextTagProposal,
+        MonotonicTime nextFailureRecord,
         MonotonicTime nextHandoverCheck,
         SortedMap<Long, MonotonicTime> learningSince,
         Optional<ListenerMove> listenerMove,
@@ -69,6 +71,7 @@ public record LeaderTaskState(
                 Optional.empty(),
                 now,
                 Optional.empty(),
+                now,
                 now,
                 now,
                 now,
