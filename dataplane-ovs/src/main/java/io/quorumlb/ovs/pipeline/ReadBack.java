@@ -145,6 +145,13 @@ public final class ReadBack {
         return hasKind(snapshot.own().values(), Cookie.Kind.FILLING);
     }
 
+    /** Returns the switch's flows without those that drop the packets of unknown connections during a transfer. */
+    public static List<Flow> withoutFilling(SwitchSnapshot snapshot) {
+        return snapshot.ownFlows().values().stream()
+                .filter(flow -> !Cookie.isKind(flow.cookie(), Cookie.Kind.FILLING))
+                .toList();
+    }
+
     /** Returns true if the switch has the flows that write copies of connections into its table. */
     public static boolean receivesCopies(SwitchSnapshot snapshot) {
         return snapshot.own().keySet().stream().anyMatch(key -> key.table() == PipelineTable.APPLY_COPY.id());

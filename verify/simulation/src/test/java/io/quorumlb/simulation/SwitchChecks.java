@@ -14,6 +14,7 @@ import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.pipeline.ReadBack;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -42,7 +43,7 @@ final class SwitchChecks {
     }
 
     void changeWanted(SimNode node, FlowDelta delta) {
-        if (node.state().appliedIndex() < node.indexWhenWoken()) {
+        if (node.state().appliedIndex() < node.indexWhenWoken() && !onlyStopsDropping(node, delta)) {
             throw new InvariantViolation(
                     Invariant.NO_STALE_CHANGE_AFTER_PAUSE,
                     "%s changes its switch with the state at index %d, but %d was committed when it resumed"
@@ -53,6 +54,13 @@ final class SwitchChecks {
                 marked(node, flow);
             }
         }
+    }
+
+    private static boolean onlyStopsDropping(SimNode node, FlowDelta delta) {
+        return node.state().datapath().snapshot()
+                .filter(ReadBack::isFilling)
+                .filter(snapshot -> delta.equals(FlowDelta.between(snapshot.ownFlows(), ReadBack.withoutFilling(snapshot))))
+                .isPresent();
     }
 
     /** The marker says which generation it is going to be. */

@@ -226,6 +226,24 @@ class TableCompletenessTest {
     }
 
     @Test
+    void controllerThatRestartsDuringATransferWithoutQuorumStopsDropping() {
+        n3().muted.add(NodeEffect.PullTable.class);
+        restartSwitch(n3());
+        sim.until(() -> !pulls(N3).isEmpty(), LIMIT);
+        List<Flow> others = n3().ovs.flows.values().stream().filter(flow -> !Cookie.isKind(flow.cookie(), Cookie.Kind.FILLING)).toList();
+
+        sim.log.loseLeader();
+        sim.restartControllers(N3);
+        n3().muted.add(NodeEffect.PullTable.class);
+        sim.until(() -> !dropsUnknown(N3), LIMIT);
+        assertEquals(others, List.copyOf(n3().ovs.flows.values()));
+
+        sim.log.elect(N1);
+        sim.until(() -> !pulls(N3).isEmpty(), LIMIT);
+        assertEquals(INCOMPLETE, status(N3));
+    }
+
+    @Test
     void controllerPauseFetchesTheTableWithoutLeavingTraffic() {
         n3().muted.add(NodeEffect.PullTable.class);
         n3().frozen = true;
@@ -261,7 +279,7 @@ class TableCompletenessTest {
         SimCluster plain = replicated(SimCluster.converged());
         plain.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.DIRECT)));
         for (Segment segment : plain.log.state().model().segments().values()) {
-            plain.log.operator(new Command.SetSegmentGateways(new Segment(0, segment.name(), segment.prefix(), new TreeMap<>())));
+            plain.log.operator(new Command.SetSegmentGateways(new Segment(0, segment.name(), segment.networks().getFirst().prefix(), new TreeMap<>())));
         }
         plain.admin("be1", AdminState.DRAINED);
         plain.run(SECOND);

@@ -32,7 +32,8 @@ import java.util.TreeSet;
  * verifies the result with another dump.
  *
  * <p>The node changes nothing until it has caught up with the Raft log and read its network state. Until then the
- * switch forwards with the flows that the previous controller process left.
+ * switch forwards with the flows that the previous controller process left. The one exception is {@link
+ * TableGaps#stopDropping}.
  */
 public final class FlowReconciler {
     private static final Duration AUDIT_PERIOD = Duration.ofSeconds(2);
@@ -237,6 +238,8 @@ public final class FlowReconciler {
             } else {
                 reconcile(step, snapshot);
             }
+        } else if (step.log.frozen(step.now)) {
+            TableGaps.stopDropping(step, snapshot);
         }
         if (step.datapath.phase() == Phase.IDLE) {
             boolean audit = auditDue(step);

@@ -3,17 +3,22 @@ package io.quorumlb.node.core.install;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.forwarding.ReplicationPaths;
+import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.install.state.TableGap;
 import io.quorumlb.node.core.install.state.TableGap.Kind;
 import io.quorumlb.node.core.install.state.TableState;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.report.state.BgpSession;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.ReadBack;
 import java.util.Collection;
 import java.util.List;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -25,6 +30,8 @@ import java.util.TreeSet;
  * gateways over in that case, so such a gap is only {@linkplain Kind#POSSIBLE possible} until the Raft log or a report shows that.
  */
 final class TableGaps {
+    private static final Duration DROP_CHECK_PERIOD = Duration.ofSeconds(2);
+
     private TableGaps() {}
 
     private record Cause(Kind kind, String reason) {}
@@ -76,6 +83,25 @@ final class TableGaps {
 
     static void onResume(StepContext step) {
         open(step, Kind.POSSIBLE, "it was paused");
+    }
+
+    /**
+     * Deletes the flows that drop unknown connections, on a node that has no leader and has not caught up with the Raft
+     * log. It cannot finish its transfer, and its traffic cannot fail over.
+     */
+    static void stopDropping(StepContext step, SwitchSnapshot snapshot) {
+        TableState table = step.datapath.table();
+        if (!table.nextDropCheck().map(step.now::reached).orElse(true)) {
+            return;
+        }
+        step.datapath = step.datapath.withTable(table.withNextDropCheck(Optional.of(step.now.plus(DROP_CHECK_PERIOD))));
+        if (ReadBack.isFilling(snapshot)) {
+            String reason = "it had no leader to finish its transfer";
+            update(step, open(step, Kind.CERTAIN, reason).withKind(Kind.TOLERATED));
+            step.logEvent(Severity.WARNING, "connection-table-abandoned", "no leader; forwarding without the rest of the connection table");
+            step.datapath = step.datapath.withPhase(SwitchState.Phase.CHANGING);
+            step.emit(new NodeEffect.ChangeSwitch(FlowDelta.between(snapshot.ownFlows(), ReadBack.withoutFilling(snapshot))));
+        }
     }
 
     private static void checkFlows(StepContext step) {

@@ -26,6 +26,7 @@ import java.util.TreeSet;
  * @param skippedPools the pools that had no flows when the last transfer started
  * @param deadReceivers the nodes that get no copies
  * @param offlineAt the last time at which no client could reach this node
+ * @param nextDropCheck without a leader, the next check for flows that drop unknown connections
  * @param report the status that follows from the others
  */
 @RecordBuilder
@@ -42,6 +43,7 @@ public record TableState(
         SortedSet<Integer> skippedPools,
         SortedSet<NodeId> deadReceivers,
         Optional<MonotonicTime> offlineAt,
+        Optional<MonotonicTime> nextDropCheck,
         TableReport report)
         implements TableStateBuilder.With {
     static final TableState INITIAL = new TableState(
@@ -56,6 +58,7 @@ public record TableState(
             DecisionInputs.NOTHING,
             new TreeSet<>(),
             new TreeSet<>(),
+            Optional.empty(),
             Optional.empty(),
             TableReport.NONE);
 
