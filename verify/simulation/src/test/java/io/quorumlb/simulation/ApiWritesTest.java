@@ -71,7 +71,10 @@ class ApiWritesTest {
                             .clearFollow()
                             .clearPort()
                             .clearForwarding()
-                            .clearOnFailure();
+                            .clearOnFailure()
+                            .clearTcpIdleTimeoutMillis()
+                            .clearUdpIdleTimeoutMillis()
+                            .clearAffinityTimeoutMillis();
             Message create = CreateListenerRequest.newBuilder()
                     .setListener(io.quorumlb.proto.v1.Listener.newBuilder()
                             .setName("again")

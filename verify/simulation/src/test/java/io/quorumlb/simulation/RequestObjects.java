@@ -87,6 +87,10 @@ final class RequestObjects {
                 .setMinEligible(1 + dice.below(2))
                 .setForwarding(WireEnums.FORWARDING.toWire(forwarding(name)))
                 .setOnFailure(WireEnums.ON_FAILURE.toWire(dice.pick(List.of(OnFailure.values()))))
+                .setTcpIdleTimeoutMillis(dice.pick(List.of(0, 3_600_000, 86_400_000)))
+                .setUdpIdleTimeoutMillis(dice.pick(List.of(0, 10_000, 300_000)))
+                // The checks of the permanent pool's slots expect its listener's own hash.
+                .setAffinityTimeoutMillis(name.equals(SimTopology.POOL) ? 0 : dice.pick(List.of(0, 0, 20_000)))
                 .putAllLabels(labels());
         if (dice.percent(20)) {
             pool.setFollow(dice.percent(50) ? SimTopology.POOL : dice.pick(POOLS))

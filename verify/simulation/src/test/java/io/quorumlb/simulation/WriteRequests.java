@@ -91,10 +91,26 @@ final class WriteRequests {
 
     /** Mask paths that neither link an object nor make it prunable, so they are safe for the permanent pool. */
     private static final List<String> POOL_PATHS = List.of(
-            "monitor", "guards", "guards.moved_max_percent", "min_eligible", "forwarding", "on_failure", "labels.tier");
+            "monitor",
+            "guards",
+            "guards.moved_max_percent",
+            "min_eligible",
+            "forwarding",
+            "on_failure",
+            "tcp_idle_timeout_millis",
+            "udp_idle_timeout_millis",
+            "labels.tier");
 
-    private static final List<String> OWN_POOL_PATHS =
-            List.of("monitor", "guards", "min_eligible", "follow,port", "forwarding", "on_failure", "labels");
+    private static final List<String> OWN_POOL_PATHS = List.of(
+            "monitor",
+            "guards",
+            "min_eligible",
+            "follow,port",
+            "forwarding",
+            "on_failure",
+            "tcp_idle_timeout_millis,udp_idle_timeout_millis",
+            "affinity_timeout_millis",
+            "labels");
     private static final List<String> MEMBER_PATHS = List.of("weight", "ceiling", "admin", "static_mac", "labels.tier");
 
     private final World world;
