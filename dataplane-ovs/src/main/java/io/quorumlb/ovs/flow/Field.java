@@ -45,8 +45,8 @@ public enum Field {
     /** The service path ID of a network service header (RFC 8300). Only the low 24 bits exist. */
     NSH_SPI("nsh_spi", OxmClass.NSH, 4, 32, Format.HEX),
     NSH_SI("nsh_si", OxmClass.NSH, 5, 8, Format.DECIMAL),
-    NSH_C1("nsh_c1", OxmClass.NSH, 6, 32, Format.HEX),
-    NSH_C2("nsh_c2", OxmClass.NSH, 7, 32, Format.HEX),
+    NSH_C1("nsh_c1", OxmClass.NSH, 6, 32, Format.SECRET),
+    NSH_C2("nsh_c2", OxmClass.NSH, 7, 32, Format.SECRET),
     NSH_C3("nsh_c3", OxmClass.NSH, 8, 32, Format.HEX),
     NSH_C4("nsh_c4", OxmClass.NSH, 9, 32, Format.HEX),
     REG0("reg0", OxmClass.NXM_1, 0, 32, Format.HEX),
@@ -156,6 +156,8 @@ public enum Field {
         IPV6,
         MAC,
         PORT,
+        /** Carries the cluster's connection tag. Flows appear in events and status, where the tag must not. */
+        SECRET,
         FRAGMENT;
 
         private static final int GROUPS = 8;
@@ -164,6 +166,7 @@ public enum Field {
             return switch (this) {
                 case DECIMAL -> Long.toString(value);
                 case HEX, FRAGMENT -> high == 0 ? "0x" + Long.toHexString(value) : "0x%x%016x".formatted(high, value);
+                case SECRET -> "(hidden)";
                 case IPV6 -> ipv6(high, value);
                 case MAC -> new MacAddress(value).toString();
                 case PORT -> Ports.format((int) value);

@@ -73,7 +73,7 @@ public record Flow(FlowKey key, long cookie, List<Instruction> instructions, Lif
         };
     }
 
-    /** Returns the flow in {@code ovs-ofctl add-flow} syntax, provided that all its parts were recognised. */
+    /** Returns the flow in {@code ovs-ofctl add-flow} syntax, provided that all its parts were recognised and none is secret. */
     @Override
     public String toString() {
         String actions = instructions.isEmpty()

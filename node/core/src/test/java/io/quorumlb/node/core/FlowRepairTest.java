@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.node.core.install.state.RepairState;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.RepairCounts;
@@ -75,6 +76,21 @@ class FlowRepairTest {
         assertEquals(1, n2.said("repairing 1: altered cookie=").size());
         assertFalse(datapath().contested());
         assertEquals(InstallState.CONVERGED, n2.web().state());
+    }
+
+    @Test
+    void repairOfTheCopyFlowsDoesNotRevealTheTag() {
+        SimCluster tagged = SimCluster.converged();
+        tagged.log.operator(new Command.SetConnectionTag(0x7654_3210_fedc_ba98L));
+        tagged.run(Duration.ofSeconds(1));
+        NodeDriver repairing = tagged.node(ClusterFixture.N2);
+        for (int table : List.of(PipelineTable.INGRESS.id(), PipelineTable.SEND_COPY.id())) {
+            tagged.forget();
+            repairing.ovs.flows.values().removeIf(flow -> flow.key().table() == table && Cookie.isKind(flow.cookie(), Cookie.Kind.COPY));
+            tagged.until(() -> !repairing.said("nsh_c1").isEmpty(), Duration.ofSeconds(5));
+            String published = repairing.said("nsh_c1") + " " + repairing.report();
+            assertFalse(published.contains("76543210") || published.contains("fedcba98"), published);
+        }
     }
 
     @Test
