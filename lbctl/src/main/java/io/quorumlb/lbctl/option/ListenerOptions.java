@@ -20,7 +20,7 @@ public final class ListenerOptions {
             names = "--affinity",
             paramLabel = "slot|remembered",
             description = "UDP flow affinity: slot, or remembered, which pins each flow to its member until it is idle"
-                    + " for a minute (for QUIC, WireGuard and games). Default: slot.")
+                    + " for the pool's UDP idle timeout (for QUIC, WireGuard and games). Default: slot.")
     private Optional<String> affinity = Optional.empty();
 
     @Option(
