@@ -24,12 +24,14 @@ import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.query.GenerationVerifications;
+import io.quorumlb.node.core.query.RequiredTimeouts;
 import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.connection.ListenerHandover;
 import io.quorumlb.ovs.connection.PoolTracking;
+import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.pipeline.FlowCounterKey;
 import io.quorumlb.ovs.pipeline.Pipeline;
@@ -357,6 +359,15 @@ class TrackedHandoverTest {
         for (int pool : Set.of(WEB, 2)) {
             assertTrue(Set.copyOf(Pipeline.flows(intent)).containsAll(Pipeline.flows(intent, new TreeSet<>(Set.of(pool)))));
         }
+    }
+
+    @Test
+    void idleTimeoutOfAFormerPoolStillCounts() {
+        createGreenPool();
+        cluster.log.operator(new Command.UpdatePool("web", PoolFields.TCP_IDLE_TIMEOUT.to(Duration.ofHours(8))));
+        ConntrackTimeouts before = RequiredTimeouts.of(cluster.log.state());
+        moveListener("green");
+        assertEquals(before, RequiredTimeouts.of(cluster.log.state()));
     }
 
     @Test

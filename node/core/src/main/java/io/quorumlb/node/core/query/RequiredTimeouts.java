@@ -1,7 +1,6 @@
 package io.quorumlb.node.core.query;
 
 import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.SharedMemberPorts;
 import io.quorumlb.net.Protocol;
@@ -28,11 +27,11 @@ public final class RequiredTimeouts {
         }
         return new ConntrackTimeouts(
                 longest(
-                        state.model(),
+                        state,
                         Protocol.TCP,
                         pool -> pool.tcpIdleTimeout().plus(Sweep.TCP_REFRESH)),
                 longest(
-                        state.model(),
+                        state,
                         Protocol.UDP,
                         pool -> pool.udpIdleTimeout().plus(Sweep.UDP_REFRESH)),
                 state.model().pools().values().stream().anyMatch(pool -> SharedMemberPorts.exist(state.model(), pool))
@@ -40,11 +39,10 @@ public final class RequiredTimeouts {
                         : Duration.ZERO);
     }
 
-    /** Counts only the pools to which a listener can send the protocol. */
-    private static Duration longest(Model model, Protocol protocol, Function<Pool, Duration> timeout) {
-        return model.pools().values().stream()
-                .filter(pool -> model.listenersReaching(pool.id()).stream()
-                        .anyMatch(listener -> listener.traffic().transport().orElse(protocol) == protocol))
+    /** Counts only the pools to which a listener can send the protocol, including its former pools. */
+    private static Duration longest(ClusterState state, Protocol protocol, Function<Pool, Duration> timeout) {
+        return state.model().pools().values().stream()
+                .filter(pool -> state.receives(pool.id(), protocol))
                 .map(timeout)
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
