@@ -289,7 +289,8 @@ public record ClusterState(
 
     /** Returns true if a listener that reaches the pool is in step 1 of a change. */
     public boolean hasHeldListener(int poolId) {
-        return !handovers.listeners().isEmpty() && listenerOrder(poolId).stream().anyMatch(id -> heldWay(id).isPresent());
+        return !handovers.listeners().isEmpty()
+                && listenerOrder(poolId).stream().anyMatch(id -> heldWay(id).isPresent());
     }
 
     /** Returns true if a listener that reaches the pool accepts the protocol. */

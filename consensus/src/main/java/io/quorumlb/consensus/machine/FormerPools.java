@@ -97,7 +97,8 @@ final class FormerPools {
                 members.stream().map(member -> new ReplyKey(listener, member)).toList();
         for (ReplyKey key : keys) {
             List<ReplyKey> others = at(taken, key).overlapping(key);
-            boolean sharesPort = others.size() < ReplyKey.SHARING_MAX && others.stream().allMatch(key::shares);
+            boolean sharesPort =
+                    others.size() < ReplyKey.SHARING_MAX && others.stream().allMatch(key::shares);
             if (!sharesPort && !others.stream().allMatch(key::hasSameListener)) {
                 return false;
             }

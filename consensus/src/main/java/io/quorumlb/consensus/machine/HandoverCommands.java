@@ -33,7 +33,10 @@ final class HandoverCommands {
             return new ApplyResult(state, trial.outcome());
         }
         Handovers slots = SlotHandovers.inAdvance(state, trial.state(), planned);
-        return done(state, ListenerHandovers.inAdvance(state, trial.state(), slots, planned.poolId(), SlotHandovers.millis(state, planned)));
+        return done(
+                state,
+                ListenerHandovers.inAdvance(
+                        state, trial.state(), slots, planned.poolId(), SlotHandovers.millis(state, planned)));
     }
 
     static ApplyResult moveListeners(ClusterState state, long revision) {
@@ -72,7 +75,9 @@ final class HandoverCommands {
         IdMap<PoolHandover> pools = state.handovers().pools();
         IdMap<ListenerWayChange> listeners = state.handovers().listeners();
         for (HandoverGroup group : HandoverGroup.of(state, end.pools())) {
-            if (end.pools().containsAll(group.pools()) && group.revision(state) <= end.revision() && group.pools().stream().noneMatch(state::hasHeldListener)) {
+            if (end.pools().containsAll(group.pools())
+                    && group.revision(state) <= end.revision()
+                    && group.pools().stream().noneMatch(state::hasHeldListener)) {
                 for (int pool : group.pools()) {
                     pools = pools.without(pool);
                     for (int listener : state.listenerOrder(pool)) {

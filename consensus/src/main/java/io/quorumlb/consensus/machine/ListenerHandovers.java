@@ -98,8 +98,11 @@ final class ListenerHandovers {
             Optional<ListenerWayChange> known = next.listeners().find(id);
             Handovers moved = update(state, trial, next, id, millis);
             ListenerWayChange planned = moved.listeners().get(id);
-            if (planned != null && known.filter(it -> it.pools().containsAll(planned.pools())).isEmpty()) {
-                next = moved.withListeners(moved.listeners().with(id, planned.withHeld(known.flatMap(ListenerWayChange::held))))
+            if (planned != null
+                    && known.filter(it -> it.pools().containsAll(planned.pools()))
+                            .isEmpty()) {
+                next = moved.withListeners(
+                                moved.listeners().with(id, planned.withHeld(known.flatMap(ListenerWayChange::held))))
                         .changed(poolId, millis);
             }
         }

@@ -38,11 +38,12 @@ public record Handovers(
         IdMap<ListenerWayChange> listeners,
         IdMap<List<Integer>> listenerOrders,
         SortedMap<NodeId, Long> unconfirmed,
-        SortedSet<Integer> cut, SortedSet<NodeId> failedNodes)
+        SortedSet<Integer> cut,
+        SortedSet<NodeId> failedNodes)
         implements HandoversBuilder.With {
     /** The state of a cluster that uses the released flows. */
-    public static final Handovers NONE =
-            new Handovers(0, 0, 0, IdMap.empty(), IdMap.empty(), IdMap.empty(), new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
+    public static final Handovers NONE = new Handovers(
+            0, 0, 0, IdMap.empty(), IdMap.empty(), IdMap.empty(), new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
 
     private static final int EPOCH_MAX = 65_535;
 

@@ -17,7 +17,8 @@ import java.util.TreeSet;
  * @param held present during step 1 of a change
  */
 @RecordBuilder
-public record ListenerWayChange(ListenerWay previous, SortedSet<Integer> pools, long learningRevision, Optional<Held> held)
+public record ListenerWayChange(
+        ListenerWay previous, SortedSet<Integer> pools, long learningRevision, Optional<Held> held)
         implements ListenerWayChangeBuilder.With {
     /**
      * The way that new connections keep taking until all nodes track the listener's new one.

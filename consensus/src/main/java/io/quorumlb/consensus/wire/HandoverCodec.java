@@ -73,8 +73,8 @@ final class HandoverCodec {
         message.setConnectionTag(handovers.tag())
                 .setHandoverRevision(handovers.revision())
                 .setLastHandoverEpoch(handovers.lastEpoch())
-.addAllCutMemberIds(handovers.cut())
-.addAllFailedNodes(names(handovers.failedNodes()));
+                .addAllCutMemberIds(handovers.cut())
+                .addAllFailedNodes(names(handovers.failedNodes()));
         handovers.pools().forEach((id, handover) -> message.addPoolHandovers(toWire(id, handover)));
         handovers.listeners().forEach((id, change) -> message.addListenerHandovers(toWire(id, change)));
         handovers
@@ -111,7 +111,9 @@ final class HandoverCodec {
                 IdMap.of(pools),
                 IdMap.of(listeners),
                 IdMap.of(orders),
-                unconfirmed, new TreeSet<>(message.getCutMemberIdsList()), nodes("snapshot.failed_nodes", message.getFailedNodesList()));
+                unconfirmed,
+                new TreeSet<>(message.getCutMemberIdsList()),
+                nodes("snapshot.failed_nodes", message.getFailedNodesList()));
     }
 
     private static SnapshotPoolHandover toWire(int poolId, PoolHandover handover) {
@@ -161,9 +163,10 @@ final class HandoverCodec {
                         WireEnums.SLOT_FUNCTION.toWire(change.previous().function()))
                 .addAllPoolIds(change.pools())
                 .setLearningRevision(change.learningRevision());
-        change.held().ifPresent(held -> message.setHeldPoolId(held.pool())
-                .setHeldHash(WireEnums.HASH_FIELDS.toWire(held.hash()))
-                .setHeldRevision(held.revision()));
+        change.held()
+                .ifPresent(held -> message.setHeldPoolId(held.pool())
+                        .setHeldHash(WireEnums.HASH_FIELDS.toWire(held.hash()))
+                        .setHeldRevision(held.revision()));
         return message.build();
     }
 
@@ -178,8 +181,12 @@ final class HandoverCodec {
                                 "snapshot.listener_handovers.previous_function", message.getPreviousFunction())),
                 new TreeSet<>(message.getPoolIdsList()),
                 message.getLearningRevision(),
-                message.getHeldPoolId() == 0 ? Optional.empty() : Optional.of(new ListenerWayChange.Held(message.getHeldPoolId(),
-                WireEnums.HASH_FIELDS.fromWire("snapshot.listener_handovers.held_hash", message.getHeldHash()),
-                message.getHeldRevision())));
+                message.getHeldPoolId() == 0
+                        ? Optional.empty()
+                        : Optional.of(new ListenerWayChange.Held(
+                                message.getHeldPoolId(),
+                                WireEnums.HASH_FIELDS.fromWire(
+                                        "snapshot.listener_handovers.held_hash", message.getHeldHash()),
+                                message.getHeldRevision())));
     }
 }

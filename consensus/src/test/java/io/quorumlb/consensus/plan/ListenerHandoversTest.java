@@ -95,7 +95,9 @@ class ListenerHandoversTest {
         int blue = cluster.pool("blue", HashAlgoVersion.V2, 21);
         move("green");
         move("blue");
-        assertEquals(new ListenerWayChange(ORIGINAL, new TreeSet<>(List.of(WEB, green, blue)), 0, Optional.empty()), change());
+        assertEquals(
+                new ListenerWayChange(ORIGINAL, new TreeSet<>(List.of(WEB, green, blue)), 0, Optional.empty()),
+                change());
         assertEquals(Set.of(WEB, green, blue), poolsInHandover());
         assertEquals(List.of(WWW), web.state.listenerOrder(green));
     }
@@ -131,7 +133,9 @@ class ListenerHandoversTest {
         web.apply(new Command.TrackSlots(planned));
         var prepared = new ListenerWayChange(ORIGINAL, new TreeSet<>(List.of(WEB, green)), 0, Optional.empty());
         assertEquals(prepared, change());
-        assertEquals(web.state, StateMachine.apply(web.state, new Command.TrackSlots(planned)).state());
+        assertEquals(
+                web.state,
+                StateMachine.apply(web.state, new Command.TrackSlots(planned)).state());
         web.apply(planned);
         assertEquals(prepared, change());
     }
@@ -264,7 +268,10 @@ class ListenerHandoversTest {
         web.apply(new Command.CreateMember(
                 "green", "p2", new Member(0, 0, 0, "g", MemberKey.parse("10.20.0.1:9090"), 1, AdminState.ENABLED)));
         assertEquals(Set.of(WEB, green), change().pools());
-        web.apply(new Command.CreateListener("green", TestObjects.listener(0, "second", IpAddress.parse("10.99.0.11"), Protocol.TCP, 80, 0).withTraffic(range)));
+        web.apply(new Command.CreateListener(
+                "green",
+                TestObjects.listener(0, "second", IpAddress.parse("10.99.0.11"), Protocol.TCP, 80, 0)
+                        .withTraffic(range)));
         assertEquals(Set.of(green), change().pools());
         assertEquals(List.of(), web.state.listenerOrder(WEB));
     }

@@ -144,7 +144,8 @@ class SlotHandoversTest {
     @Test
     void deadlineThatExpiresDuringStepOneStillCutsTheConnections() {
         web.apply(new Command.DrainMember("web", "be1", OptionalLong.of(1_000)));
-        web.apply(new Command.TrackSlots(assertInstanceOf(Plan.Commit.class, web.plan()).command()));
+        web.apply(new Command.TrackSlots(
+                assertInstanceOf(Plan.Commit.class, web.plan()).command()));
         web.apply(new Command.AdvanceClock(1_000));
         assertEquals(web.state, SnapshotCodec.fromWire(SnapshotCodec.toWire(web.state)));
         web.commit();

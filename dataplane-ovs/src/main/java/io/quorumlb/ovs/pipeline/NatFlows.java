@@ -48,7 +48,8 @@ final class NatFlows implements ForwardingFlows {
             SegmentPort segment = intent.segments().get(member.segment());
             if (segment != null) {
                 for (ServedListener listener : listeners) {
-                    var memberFlows = NatMemberFlows.of(listener, pool.id(), member, segment.port(), shared, intent.zones(), flows);
+                    var memberFlows = NatMemberFlows.of(
+                            listener, pool.id(), member, segment.port(), shared, intent.zones(), flows);
                     memberFlows.addRequests();
                     if (!covered.getOrDefault(listener.id(), Set.of()).contains(ReplySource.of(listener, member))) {
                         memberFlows.addReplies();

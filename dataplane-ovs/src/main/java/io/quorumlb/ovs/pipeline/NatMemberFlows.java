@@ -77,7 +77,10 @@ final class NatMemberFlows {
         Optional<Protocol> transport = listener.traffic().transport();
         Match match = transport.map(known -> Headers.transport(family, known)).orElseGet(() -> Headers.ip(family));
         if (listener.singlePort().isPresent()) {
-            addRequest(match, toMember, new Action.SetField(Headers.destinationPort(transport()), listener.memberPort(member)));
+            addRequest(
+                    match,
+                    toMember,
+                    new Action.SetField(Headers.destinationPort(transport()), listener.memberPort(member)));
         } else {
             addRequest(match, toMember);
         }
@@ -90,7 +93,8 @@ final class NatMemberFlows {
             when first == last ->
                 addReply(
                         TrafficPriority.SINGLE,
-                        Headers.transport(family, transport).with(Headers.sourcePort(transport), listener.memberPort(member)),
+                        Headers.transport(family, transport)
+                                .with(Headers.sourcePort(transport), listener.memberPort(member)),
                         fromVip,
                         new Action.SetField(Headers.sourcePort(transport), first));
             case Traffic.Ports(Protocol transport, PortRange(int first, int last), var _) -> {

@@ -57,9 +57,12 @@ final class SwitchChecks {
     }
 
     private static boolean onlyStopsDropping(SimNode node, FlowDelta delta) {
-        return node.state().datapath().snapshot()
+        return node.state()
+                .datapath()
+                .snapshot()
                 .filter(ReadBack::isFilling)
-                .filter(snapshot -> delta.equals(FlowDelta.between(snapshot.ownFlows(), ReadBack.withoutFilling(snapshot))))
+                .filter(snapshot ->
+                        delta.equals(FlowDelta.between(snapshot.ownFlows(), ReadBack.withoutFilling(snapshot))))
                 .isPresent();
     }
 

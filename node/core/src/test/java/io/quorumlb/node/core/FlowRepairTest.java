@@ -86,7 +86,11 @@ class FlowRepairTest {
         NodeDriver repairing = tagged.node(ClusterFixture.N2);
         for (int table : List.of(PipelineTable.INGRESS.id(), PipelineTable.SEND_COPY.id())) {
             tagged.forget();
-            repairing.ovs.flows.values().removeIf(flow -> flow.key().table() == table && Cookie.isKind(flow.cookie(), Cookie.Kind.COPY));
+            repairing
+                    .ovs
+                    .flows
+                    .values()
+                    .removeIf(flow -> flow.key().table() == table && Cookie.isKind(flow.cookie(), Cookie.Kind.COPY));
             tagged.until(() -> !repairing.said("nsh_c1").isEmpty(), Duration.ofSeconds(5));
             String published = repairing.said("nsh_c1") + " " + repairing.report();
             assertFalse(published.contains("76543210") || published.contains("fedcba98"), published);

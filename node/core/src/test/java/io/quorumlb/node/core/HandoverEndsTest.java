@@ -97,7 +97,8 @@ class HandoverEndsTest {
             cluster.run(Duration.ofSeconds(10));
         }
         assertTrue(cluster.log.state().usesConnectionTable(ClusterFixture.WEB));
-        assertTrue(cluster.log.state().handovers().pools().containsKey(ClusterFixture.WEB), "the last drain is tracked");
+        assertTrue(
+                cluster.log.state().handovers().pools().containsKey(ClusterFixture.WEB), "the last drain is tracked");
     }
 
     @Test

@@ -230,7 +230,9 @@ class TableCompletenessTest {
         n3().muted.add(NodeEffect.PullTable.class);
         restartSwitch(n3());
         sim.until(() -> !pulls(N3).isEmpty(), LIMIT);
-        List<Flow> others = n3().ovs.flows.values().stream().filter(flow -> !Cookie.isKind(flow.cookie(), Cookie.Kind.FILLING)).toList();
+        List<Flow> others = n3().ovs.flows.values().stream()
+                .filter(flow -> !Cookie.isKind(flow.cookie(), Cookie.Kind.FILLING))
+                .toList();
 
         sim.log.loseLeader();
         sim.restartControllers(N3);
@@ -277,9 +279,11 @@ class TableCompletenessTest {
     @Test
     void hostPauseKeepsANodeWithoutGatewaysOutOfTrafficToo() {
         SimCluster plain = replicated(SimCluster.converged());
-        plain.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.DIRECT)));
         for (Segment segment : plain.log.state().model().segments().values()) {
-            plain.log.operator(new Command.SetSegmentGateways(new Segment(0, segment.name(), segment.networks().getFirst().prefix(), new TreeMap<>())));
+            Segment.Network network = segment.networks().getFirst();
+            var others = new TreeMap<>(network.gateways().headMap(N3));
+            plain.log.operator(
+                    new Command.SetSegmentGateways(new Segment(0, segment.name(), network.prefix(), others)));
         }
         plain.admin("be1", AdminState.DRAINED);
         plain.run(SECOND);
@@ -294,7 +298,8 @@ class TableCompletenessTest {
         plain.until(() -> !node.wanted(NodeEffect.PullTable.class).isEmpty(), LIMIT);
         assertEquals(FILLING, node.report().datapath().table().status());
 
-        node.deliver(new NodeEvent.TableTransferred(node.state().datapath().table().revision(), 0, true));
+        node.deliver(
+                new NodeEvent.TableTransferred(node.state().datapath().table().revision(), 0, true));
         plain.until(() -> plain.log.state().handovers().failedNodes().isEmpty(), LIMIT);
     }
 

@@ -357,7 +357,8 @@ class TrackedHandoverTest {
         assertTrue(listener(N2).reaches(WEB));
         assertTrue(intent.pool(WEB).orElseThrow().members().stream().anyMatch(member -> member.id() == 1));
         for (int pool : Set.of(WEB, 2)) {
-            assertTrue(Set.copyOf(Pipeline.flows(intent)).containsAll(Pipeline.flows(intent, new TreeSet<>(Set.of(pool)))));
+            assertTrue(Set.copyOf(Pipeline.flows(intent))
+                    .containsAll(Pipeline.flows(intent, new TreeSet<>(Set.of(pool)))));
         }
     }
 

@@ -20,7 +20,10 @@ import io.quorumlb.proto.v1.ControlServiceGrpc;
 /** The RPCs for members. */
 record MemberRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanner, PeerLinks links) {
     void register() {
-        rpcs.plan(ControlServiceGrpc.getCreateMemberMethod(), (request, _) -> WarnedWrites.createMember(checkMembers(Commands.of(request)), watch.current().cluster()));
+        rpcs.plan(
+                ControlServiceGrpc.getCreateMemberMethod(),
+                (request, _) -> WarnedWrites.createMember(
+                        checkMembers(Commands.of(request)), watch.current().cluster()));
         rpcs.compute(ControlServiceGrpc.getListMembersMethod(), request -> {
             NodeState state = watch.current();
             MonotonicTime now = rpcs.now();

@@ -100,10 +100,19 @@ class HandoverApiTest {
         Traffic range = Traffic.range(Protocol.TCP, 80, 90);
         log.operator(move(range));
         Command sameServer = member("g2", "10.20.0.2:9090");
-        assertEquals(Optional.empty(), WarnedWrites.createMember(sameServer, log.state()).response());
-        log.operator(new Command.CreateListener("green", TestObjects.listener(0, "other", IpAddress.parse("10.99.0.11"), Protocol.TCP, 80, 0).withTraffic(range)));
-        List<String> warnings = assertInstanceOf(CreateMemberResponse.class,
-                WarnedWrites.createMember(sameServer, log.state()).response().orElseThrow()).getWarningsList();
+        assertEquals(
+                Optional.empty(),
+                WarnedWrites.createMember(sameServer, log.state()).response());
+        log.operator(new Command.CreateListener(
+                "green",
+                TestObjects.listener(0, "other", IpAddress.parse("10.99.0.11"), Protocol.TCP, 80, 0)
+                        .withTraffic(range)));
+        List<String> warnings = assertInstanceOf(
+                        CreateMemberResponse.class,
+                        WarnedWrites.createMember(sameServer, log.state())
+                                .response()
+                                .orElseThrow())
+                .getWarningsList();
         assertEquals(1, warnings.size());
         assertTrue(
                 warnings.getFirst().contains("in pool web, because the switches could not tell"), warnings::toString);

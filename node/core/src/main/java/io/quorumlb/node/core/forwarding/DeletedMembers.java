@@ -88,7 +88,8 @@ final class DeletedMembers {
         List<ReplyKey> own = keys(cluster, pool.id(), departed);
         if (otherFamily
                 || own.stream()
-                        .anyMatch(key -> taken.overlapping(key).stream().anyMatch(other -> conflicts(cluster, key, other)))) {
+                        .anyMatch(key ->
+                                taken.overlapping(key).stream().anyMatch(other -> conflicts(cluster, key, other)))) {
             return false;
         }
         own.forEach(taken::add);
@@ -100,7 +101,10 @@ final class DeletedMembers {
         boolean recreated = departed.member().poolId() == other.member().poolId()
                 && departed.member().key().equals(other.member().key());
         return !recreated
-                && !(departed.hasSameListener(other) && cluster.handovers().listeners().containsKey(other.listener().id()));
+                && !(departed.hasSameListener(other)
+                        && cluster.handovers()
+                                .listeners()
+                                .containsKey(other.listener().id()));
     }
 
     /** Only NAT matches replies by the member's address and port, so the other modes have no keys. */

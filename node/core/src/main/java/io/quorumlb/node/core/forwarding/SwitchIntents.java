@@ -278,7 +278,10 @@ public final class SwitchIntents {
     /** Returns a listener as the switch must serve it. During step 1 of a change it keeps its former pool and hash. */
     public static ServedListener served(StepContext step, Listener listener) {
         Model model = step.log.cluster().model();
-        Optional<Held> held = step.log.cluster().heldWay(listener.id()).filter(way -> step.datapath.serving().containsKey(way.pool()));
+        Optional<Held> held = step.log
+                .cluster()
+                .heldWay(listener.id())
+                .filter(way -> step.datapath.serving().containsKey(way.pool()));
         int poolId = held.map(Held::pool).orElse(listener.poolId());
         return new ServedListener(
                 listener.id(),

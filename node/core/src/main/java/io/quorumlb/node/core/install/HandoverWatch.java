@@ -39,7 +39,9 @@ public final class HandoverWatch {
         this.step = step;
         this.cluster = step.log.cluster();
         this.verified = step.datapath.comparison().verifiedPools();
-        this.verifiedListeners = cluster.handovers().listeners().isEmpty() ? new TreeMap<>() : step.datapath.comparison().verifiedListeners();
+        this.verifiedListeners = cluster.handovers().listeners().isEmpty()
+                ? new TreeMap<>()
+                : step.datapath.comparison().verifiedListeners();
         this.inTraffic = cluster.nodes().isForwarding(step.settings.self())
                 && step.state().ready();
     }
@@ -94,8 +96,12 @@ public final class HandoverWatch {
     private boolean hasListeners(int pool) {
         return cluster.listenersReaching(pool).stream()
                 .filter(listener -> cluster.handovers().listeners().containsKey(listener.id())
-                        && step.datapath.quarantine().of(Defect.Scope.LISTENER, listener.id()).isEmpty())
-                .allMatch(listener -> SwitchIntents.served(step, listener).equals(verifiedListeners.get(listener.id())));
+                        && step.datapath
+                                .quarantine()
+                                .of(Defect.Scope.LISTENER, listener.id())
+                                .isEmpty())
+                .allMatch(
+                        listener -> SwitchIntents.served(step, listener).equals(verifiedListeners.get(listener.id())));
     }
 
     private boolean isInstalled(int pool, PoolHandover handover) {

@@ -16,9 +16,9 @@ import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.ReadBack;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -98,9 +98,13 @@ final class TableGaps {
         if (ReadBack.isFilling(snapshot)) {
             String reason = "it had no leader to finish its transfer";
             update(step, open(step, Kind.CERTAIN, reason).withKind(Kind.TOLERATED));
-            step.logEvent(Severity.WARNING, "connection-table-abandoned", "no leader; forwarding without the rest of the connection table");
+            step.logEvent(
+                    Severity.WARNING,
+                    "connection-table-abandoned",
+                    "no leader; forwarding without the rest of the connection table");
             step.datapath = step.datapath.withPhase(SwitchState.Phase.CHANGING);
-            step.emit(new NodeEffect.ChangeSwitch(FlowDelta.between(snapshot.ownFlows(), ReadBack.withoutFilling(snapshot))));
+            step.emit(new NodeEffect.ChangeSwitch(
+                    FlowDelta.between(snapshot.ownFlows(), ReadBack.withoutFilling(snapshot))));
         }
     }
 
@@ -197,8 +201,9 @@ final class TableGaps {
 
     /** Returns true if the leader has failed the node's gateways over, or would have if it had any. */
     static boolean isFailedOver(StepContext step, NodeId node) {
-        return step.log.cluster().handovers().failedNodes().contains(node) || step.log.cluster().movedGateways().keySet().stream()
-                .anyMatch(gateway -> gateway.home().equals(node));
+        return step.log.cluster().handovers().failedNodes().contains(node)
+                || step.log.cluster().movedGateways().keySet().stream()
+                        .anyMatch(gateway -> gateway.home().equals(node));
     }
 
     /** Starts the repair again, because the transfers so far may have missed connections. Returns the new gap. */

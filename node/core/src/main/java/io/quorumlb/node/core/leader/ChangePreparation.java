@@ -119,7 +119,13 @@ final class ChangePreparation {
     }
 
     private static boolean hasInstalled(ClusterState cluster, NodeView node, int poolId) {
-        long revision = cluster.handovers().pools().find(poolId).map(PoolHandover::revision).orElse(0L);
-        return ClusterViews.report(node, poolId).filter(report -> report.handoverRevision() >= revision).isPresent();
+        long revision = cluster.handovers()
+                .pools()
+                .find(poolId)
+                .map(PoolHandover::revision)
+                .orElse(0L);
+        return ClusterViews.report(node, poolId)
+                .filter(report -> report.handoverRevision() >= revision)
+                .isPresent();
     }
 }

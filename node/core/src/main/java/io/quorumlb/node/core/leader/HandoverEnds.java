@@ -45,7 +45,8 @@ public final class HandoverEnds {
     private HandoverEnds() {}
 
     public static void tick(StepContext step) {
-        if (step.leaderTasks.taggedSince().isEmpty() && step.log.cluster().connectionTag().isPresent()) {
+        if (step.leaderTasks.taggedSince().isEmpty()
+                && step.log.cluster().connectionTag().isPresent()) {
             step.leaderTasks = step.leaderTasks.withTaggedSince(Optional.of(step.now));
         }
         if (!(step.log.leadership() instanceof Leadership.Leading)
@@ -87,14 +88,21 @@ public final class HandoverEnds {
     static boolean endBeforeChange(StepContext step, Pool pool) {
         ClusterState cluster = step.log.cluster();
         if (!isInHandover(step, pool)
-                || step.leaderTasks.taggedSince().filter(since -> step.now.reached(since.plus(LENGTH))).isEmpty()
+                || step.leaderTasks
+                        .taggedSince()
+                        .filter(since -> step.now.reached(since.plus(LENGTH)))
+                        .isEmpty()
                 || hasOverride(step, pool)) {
             return false;
         }
         PoolGeneration last = cluster.generation(pool.id()).orElseThrow();
         // A generation cannot repeat a table with a deleted member.
         boolean repeatable = last.eligible().stream()
-                .allMatch(member -> cluster.model().members().find(member.id()).filter(it -> !it.retired()).isPresent());
+                .allMatch(member -> cluster.model()
+                        .members()
+                        .find(member.id())
+                        .filter(it -> !it.retired())
+                        .isPresent());
         if (repeatable) {
             String reason = "handover ended: the replicated connection table takes over a day after the upgrade";
             GenerationProposer.propose(step, pool, command(step, last, 0, Remembered.NOTHING, reason), 0, 0);
@@ -126,12 +134,15 @@ public final class HandoverEnds {
 
     /** What is planned comes first, and what an operator has let pass counts for the present generation only. */
     static boolean isQuiescent(StepContext step, Pool pool) {
-        return !hasOverride(step, pool) && !(GenerationProposer.plan(step.state(), pool, step.now) instanceof Plan.Commit);
+        return !hasOverride(step, pool)
+                && !(GenerationProposer.plan(step.state(), pool, step.now) instanceof Plan.Commit);
     }
 
     private static boolean hasOverride(StepContext step, Pool pool) {
         long present = step.log.cluster().generationNumber(pool.id());
-        return pool.override().filter(override -> override.baseGeneration() == present).isPresent();
+        return pool.override()
+                .filter(override -> override.baseGeneration() == present)
+                .isPresent();
     }
 
     /** The connections of one that was silent before the change have long come to the others. */

@@ -35,7 +35,8 @@ public final class ListenerMoves {
 
     /** Listeners that change during a wait get the next one, so that they neither prolong it nor skip their own. */
     private static ListenerMove advance(StepContext step, List<ListenerWayChange> held) {
-        LongSummaryStatistics revisions = held.stream().mapToLong(ListenerMoves::revision).summaryStatistics();
+        LongSummaryStatistics revisions =
+                held.stream().mapToLong(ListenerMoves::revision).summaryStatistics();
         ListenerMove move = step.leaderTasks
                 .listenerMove()
                 .filter(begun -> begun.revision() >= revisions.getMin())

@@ -26,14 +26,8 @@ public final class RequiredTimeouts {
             return ConntrackTimeouts.NONE;
         }
         return new ConntrackTimeouts(
-                longest(
-                        state,
-                        Protocol.TCP,
-                        pool -> pool.tcpIdleTimeout().plus(Sweep.TCP_REFRESH)),
-                longest(
-                        state,
-                        Protocol.UDP,
-                        pool -> pool.udpIdleTimeout().plus(Sweep.UDP_REFRESH)),
+                longest(state, Protocol.TCP, pool -> pool.tcpIdleTimeout().plus(Sweep.TCP_REFRESH)),
+                longest(state, Protocol.UDP, pool -> pool.udpIdleTimeout().plus(Sweep.UDP_REFRESH)),
                 state.model().pools().values().stream().anyMatch(pool -> SharedMemberPorts.exist(state.model(), pool))
                         ? MEMBER_TIME_WAIT
                         : Duration.ZERO);

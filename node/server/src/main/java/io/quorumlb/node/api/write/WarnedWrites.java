@@ -43,10 +43,15 @@ public final class WarnedWrites {
     public static WritePlan createMember(Command command, ClusterState cluster) {
         List<String> warnings = cluster.handovers().listeners().isEmpty()
                 ? List.of()
-                : FormerPoolWarnings.between(cluster, StateMachine.apply(cluster, command).state());
+                : FormerPoolWarnings.between(
+                        cluster, StateMachine.apply(cluster, command).state());
         return warnings.isEmpty()
                 ? WritePlan.of(command)
-                : WritePlan.of(command, CreateMemberResponse.newBuilder().addAllWarnings(warnings).build());
+                : WritePlan.of(
+                        command,
+                        CreateMemberResponse.newBuilder()
+                                .addAllWarnings(warnings)
+                                .build());
     }
 
     public static WritePlan of(DeleteListenerRequest request, ClusterState cluster) {

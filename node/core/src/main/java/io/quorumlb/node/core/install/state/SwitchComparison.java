@@ -155,7 +155,8 @@ public record SwitchComparison(
         known.map(Basis::intent)
                 .or(() -> verified)
                 .ifPresent(intent -> intent.listeners().forEach(listener -> listeners.put(listener.id(), listener)));
-        known.ifPresent(lastMatched -> listeners.values().removeIf(listener -> lastMatched.suspects().contains(listener.poolId())));
+        known.ifPresent(lastMatched ->
+                listeners.values().removeIf(listener -> lastMatched.suspects().contains(listener.poolId())));
         return listeners;
     }
 
