@@ -69,6 +69,10 @@ final class ConvergenceCheck {
         }
         latest.model().pools().values().stream()
                 .filter(other -> all() && other.upgrade().isPresent())
+                // An upgrade waits for an unused guard override, which its generation would void.
+                .filter(other -> other.override()
+                        .filter(override -> override.baseGeneration() == latest.generationNumber(other.id()))
+                        .isEmpty())
                 .forEach(other -> gaps.add("a pool upgrade is pending: " + other.upgrade()));
         if (all()) {
             gaps.addAll(GatewayChecks.gaps(latest, among));
