@@ -12,10 +12,12 @@ stray VIP OTHER-VIP                   sends an ACK to the other VIP from the por
 """
 import collections
 import contextlib
+import os
 import socket
 import struct
 import sys
 
+TIMEOUT_SECONDS = 3 * float(os.environ.get("SLOWNESS", "1"))
 kept = collections.defaultdict(list)
 
 
@@ -30,7 +32,7 @@ def talk(sock):
 def connect(transport, vip, port):
     family = socket.AF_INET6 if ":" in vip else socket.AF_INET
     sock = socket.socket(family, socket.SOCK_STREAM if transport == "tcp" else socket.SOCK_DGRAM)
-    sock.settimeout(3)
+    sock.settimeout(TIMEOUT_SECONDS)
     sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     if port:
         sock.bind((sys.argv[1 if family == socket.AF_INET else 2], port))
@@ -51,7 +53,7 @@ def failed(action):
 def refused(transport, vip, port):
     family = socket.AF_INET6 if ":" in vip else socket.AF_INET
     with socket.socket(family, socket.SOCK_STREAM if transport == "tcp" else socket.SOCK_DGRAM) as sock:
-        sock.settimeout(3)
+        sock.settimeout(TIMEOUT_SECONDS)
         try:
             sock.connect((vip, port))
             sock.send(b"hello")

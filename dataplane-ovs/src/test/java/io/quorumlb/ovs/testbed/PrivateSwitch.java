@@ -40,10 +40,14 @@ public final class PrivateSwitch implements AutoCloseable {
         DatapathType type = onKernel() ? DatapathType.SYSTEM : DatapathType.NETDEV;
         var ovs = new PrivateSwitch(directory, namespace.inside("ovs-vswitchd"), type.ovsName());
         if (onKernel()) {
-            // A controller sets the same values.
+            // As a controller does. The UDP timeout allows for the slow virtual machine.
             namespace.run(Stream.concat(
                             Stream.of("sysctl", "-qw"),
-                            Stream.of(ConntrackSysctl.values()).map(sysctl -> sysctl.key() + "=" + sysctl.usual()))
+                            Stream.of(ConntrackSysctl.values())
+                                    .map(sysctl -> sysctl.key() + "="
+                                            + Math.max(
+                                                    sysctl.usual(),
+                                                    sysctl.minimum(Duration.ofHours(1), Duration.ofMinutes(2)))))
                     .toArray(String[]::new));
         }
         return ovs;

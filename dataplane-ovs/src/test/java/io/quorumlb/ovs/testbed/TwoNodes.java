@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.testbed;
 
+import io.quorumlb.linux.KernelConntrack;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.PoolDefinition;
@@ -9,6 +10,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.connection.Replication;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.OvsBridge;
@@ -54,6 +56,7 @@ public final class TwoNodes implements AutoCloseable {
     private final Namespace client = namespace("client");
     private final Namespace lan = namespace("lan");
     private final Namespace host = namespace("members");
+    private final List<Namespace> hosts = new ArrayList<>();
     private final SortedMap<Integer, PrivateSwitch> switches = new TreeMap<>();
 
     /** Builds everything; the directory must be empty. */
@@ -68,6 +71,7 @@ public final class TwoNodes implements AutoCloseable {
         host.ip("link", "set", "dev", "eth0", "address", HOST.toString());
         for (int node : BOTH) {
             var place = namespace("node" + node);
+            hosts.add(place);
             link(client, "to" + node, place, "uplink");
             link(lan, "node" + node, place, "segment");
             lan.ip("link", "set", "dev", "node" + node, "master", "lan0");
@@ -268,8 +272,10 @@ public final class TwoNodes implements AutoCloseable {
         return new OvsDatapath(
                 bridge(node),
                 new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
+                new ConntrackZones.ByPoolId(),
                 SwitchWatcher.none(),
-                () -> Optional.of(intent));
+                () -> Optional.of(intent),
+                (zone, entriesMax) -> hosts.get(node - 1).call(() -> KernelConntrack.read(zone, entriesMax)));
     }
 
     /** Returns the namespace of the client. */
