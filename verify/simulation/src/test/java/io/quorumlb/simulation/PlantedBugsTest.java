@@ -103,7 +103,7 @@ class PlantedBugsTest {
         "ENDS_HANDOVERS_BY_TIMER, 28",
         "OVERWRITES_PREVIOUS_OWNERS, 18",
         "NEVER_SWEEPS, 18",
-        "IGNORES_EPOCHS, 12"
+        "IGNORES_EPOCHS, 15"
     })
     void breaksAConnection(PlantedBug planted, long from) {
         requireFound(
