@@ -94,6 +94,17 @@ class TableCompletenessTest {
     }
 
     @Test
+    void deletionOfAllFlowsIsReportedAsOneRepair() {
+        n3().ovs.flows.clear();
+        n3().deliver(new NodeEvent.FlowsModified());
+        sim.until(() -> !pulls(N3).isEmpty(), LIMIT);
+        sim.run(SECOND);
+
+        assertEquals(COMPLETE, status(N3));
+        assertEquals(1, n3().said("another program changed quorumlb flows").size());
+    }
+
+    @Test
     void shortTransferMovesNoVipAndNoGateway() {
         n3().muted.add(NodeEffect.PullTable.class);
         restartSwitch(n3());

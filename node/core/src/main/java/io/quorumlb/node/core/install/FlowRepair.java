@@ -44,7 +44,7 @@ public final class FlowRepair {
      * @return false if the repair is rate-limited and must wait
      */
     static boolean admitRepair(StepContext step, SwitchSnapshot snapshot, SwitchIntent intent, FlowDelta delta) {
-        if (!step.datapath.comparison().lastMatched().equals(Optional.of(intent))) {
+        if (!hasMatchedBefore(step, intent)) {
             return true;
         }
         RepairState before = step.datapath.repairs();
@@ -77,6 +77,15 @@ public final class FlowRepair {
                             flow));
         }
         return true;
+    }
+
+    /** The loss of all flows changes the intent, because the node then fills its connection table. */
+    private static boolean hasMatchedBefore(StepContext step, SwitchIntent intent) {
+        Optional<SwitchIntent> matched = step.datapath.comparison().lastMatched();
+        return matched.equals(Optional.of(intent))
+                || (!step.datapath.table().receiving()
+                        && matched.isPresent()
+                        && matched.equals(intent.replication().map(copies -> intent.with(copies.withFilling(false)))));
     }
 
     static void tick(StepContext step) {
