@@ -13,6 +13,8 @@ public enum ConntrackSysctl {
     TCP_LOOSE("nf_conntrack_tcp_loose", 1, 1),
     /** Linux compares a client's RST with the member's last ACK, which it has not seen, and would hide the entry. */
     TCP_IGNORE_INVALID_RST("nf_conntrack_tcp_ignore_invalid_rst", 0, 1),
+    /** Otherwise a reply misses its handshake entry if it acknowledges a request that has passed another node. */
+    TCP_BE_LIBERAL("nf_conntrack_tcp_be_liberal", 0, 1),
     /** The idle timeout of a one-sided connection: at least one day, as on the userspace datapath. */
     TCP_TIMEOUT_UNACKNOWLEDGED("nf_conntrack_tcp_timeout_unacknowledged", 300, 86_400),
     /**
@@ -48,7 +50,7 @@ public enum ConntrackSysctl {
     /** Returns the lowest value with which idle TCP and UDP entries last for the given times; 0 if any value works. */
     public long minimum(Duration tcp, Duration udp) {
         return switch (this) {
-            case TCP_LOOSE, TCP_IGNORE_INVALID_RST -> floor;
+            case TCP_LOOSE, TCP_IGNORE_INVALID_RST, TCP_BE_LIBERAL -> floor;
             case TCP_TIMEOUT_UNACKNOWLEDGED, TCP_TIMEOUT_MAX_RETRANS, TCP_TIMEOUT_ESTABLISHED ->
                 Math.max(floor, tcp.toSeconds());
             case UDP_TIMEOUT, UDP_TIMEOUT_STREAM -> udp.toSeconds();

@@ -269,13 +269,13 @@ public final class TwoNodes implements AutoCloseable {
 
     /** Opens the switch of a node, which hears of ICMP errors as long as it is open. */
     public OvsDatapath datapath(int node, SwitchIntent intent) {
-        return new OvsDatapath(
+        return DualStackLab.connected(new OvsDatapath(
                 bridge(node),
                 new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
                 new ConntrackZones.ByPoolId(),
                 SwitchWatcher.none(),
                 () -> Optional.of(intent),
-                (zone, entriesMax) -> hosts.get(node - 1).call(() -> KernelConntrack.read(zone, entriesMax)));
+                (zone, entriesMax) -> hosts.get(node - 1).call(() -> KernelConntrack.read(zone, entriesMax))));
     }
 
     /** Returns the namespace of the client. */
