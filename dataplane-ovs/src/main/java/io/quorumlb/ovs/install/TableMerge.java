@@ -15,10 +15,19 @@ public final class TableMerge {
     /** A collision only makes one copy replace an entry that it would otherwise have kept, or the reverse. */
     private static final int HASH_BITS = 24;
 
+    /**
+     * The sweep refreshes a half-closed connection long before this. Each transfer would give an ended connection a new
+     * timeout, and let it outlive the reservation of its source port.
+     */
+    private static final long CLOSED_SECONDS_MIN = 10;
+
     private final ConnectionTable table;
     private final long tag;
     private final BitSet carriedConnections = new BitSet();
     private final BitSet carriedEntries = new BitSet();
+
+    /** The earlier copies of source NAT connections that the other switch has not listed so far. */
+    private final BitSet unconfirmedCopies = new BitSet();
 
     /** Creates a merge that keeps the entries of the connections that this switch carries. */
     public TableMerge(ConnectionTable table, long tag) {
@@ -49,22 +58,27 @@ public final class TableMerge {
     /** Includes closed entries, whose connections may be half-closed. */
     private static List<ConnectionEntry> established(ConnectionTable table, int part) throws DatapathException {
         return table.read(part).stream()
+                .filter(stored ->
+                        !stored.entry().is(ConnectionEntry.CLOSED) || stored.secondsLeft() >= CLOSED_SECONDS_MIN)
                 .map(StoredEntry::entry)
                 .filter(entry -> entry.is(ConnectionEntry.ESTABLISHED))
                 .toList();
     }
 
     /**
-     * Lets the other switch's entries replace those that this switch has carried so far. While it received no copies,
-     * their connections may have ended and their clients may have reused the ports.
+     * Lets the other switch's entries overrule those that this switch has so far. While it received no copies, their
+     * connections may have ended and their ports may have been reused.
      */
-    public void distrustCarriedEntries() throws DatapathException {
+    public void distrustExistingEntries() throws DatapathException {
         int parts = table.parts();
         for (int part = 0; part < parts; part++) {
             for (ConnectionEntry entry : established(table, part)) {
                 if (entry.is(ConnectionEntry.CARRIED) && !entry.is(ConnectionEntry.CLOSED)) {
                     carriedConnections.set(connectionHash(entry));
                     carriedEntries.set(entryHash(entry));
+                }
+                if (isOpenSourceNatCopy(entry)) {
+                    unconfirmedCopies.set(entryHash(entry));
                 }
             }
         }
@@ -78,6 +92,29 @@ public final class TableMerge {
                         && !carriedEntries.get(entryHash(entry))));
         table.receive(tag, CopyKind.OPEN, byConflict.getOrDefault(true, List.of()));
         table.restore(tag, byConflict.getOrDefault(false, List.of()));
+        entries.stream()
+                .filter(entry -> !entry.is(ConnectionEntry.CLOSED))
+                .forEach(entry -> unconfirmedCopies.clear(entryHash(entry)));
+    }
+
+    /**
+     * Deletes the distrusted copies of source NAT connections that have ended. A repeat or a later transfer would spread
+     * them, and direct the replies of their source port's next connection to the wrong client.
+     *
+     * @param complete whether all entries of a complete table have been written
+     */
+    public void finish(boolean complete) throws DatapathException {
+        int parts = complete && !unconfirmedCopies.isEmpty() ? table.parts() : 0;
+        for (int part = 0; part < parts; part++) {
+            table.delete(established(table, part).stream()
+                    .filter(entry -> isOpenSourceNatCopy(entry) && unconfirmedCopies.get(entryHash(entry)))
+                    .toList());
+        }
+    }
+
+    private static boolean isOpenSourceNatCopy(ConnectionEntry entry) {
+        // Only source NAT uses the label's upper half.
+        return entry.labelHigh() != 0 && !entry.is(ConnectionEntry.NATIVE | ConnectionEntry.CLOSED);
     }
 
     private static int connectionHash(ConnectionEntry entry) {

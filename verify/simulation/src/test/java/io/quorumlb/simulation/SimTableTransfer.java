@@ -43,7 +43,7 @@ final class SimTableTransfer {
     void start() {
         later(() -> {
             if (pull.peerComplete()) {
-                merge.distrustCarriedEntries();
+                merge.distrustExistingEntries();
             }
             transfer(0);
         });
@@ -52,6 +52,7 @@ final class SimTableTransfer {
     private void transfer(int part) throws DatapathException {
         if (part == TableMerge.parts(peer.ovs.connections(), pools)) {
             boolean complete = peer.state().datapath().table().isCompleteSince(peerTable);
+            merge.finish(complete);
             node.deliver(life, new NodeEvent.TableTransferred(pull.number(), entries, complete));
             return;
         }

@@ -47,7 +47,7 @@ public final class TableReceiver {
         try {
             var merge = new TableMerge(table, pull.replication().tag());
             if (pull.peerComplete()) {
-                merge.distrustCarriedEntries();
+                merge.distrustExistingEntries();
             }
             var request =
                     ListConnectionsRequest.newBuilder().setCaller(link.get().caller());
@@ -75,6 +75,7 @@ public final class TableReceiver {
         while (true) {
             ListConnectionsResponse message = call.read(MESSAGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             if (message == null) {
+                merge.finish(complete);
                 return new NodeEvent.TableTransferred(pull.number(), entries, complete);
             }
             merge.write(message.getConnectionsList().stream()
