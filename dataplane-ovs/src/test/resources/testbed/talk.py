@@ -37,6 +37,10 @@ def connect(transport, vip, port):
     if port:
         sock.bind((sys.argv[1 if family == socket.AF_INET else 2], port))
     sock.connect((vip, 80))
+    if transport == "udp" and "FIRST_REPLY_MAY_BE_LOST" in os.environ:
+        sock.send(b"hello")
+        with contextlib.suppress(TimeoutError):
+            sock.recv(100)
     talk(sock)
     return sock
 

@@ -61,6 +61,9 @@ final class ConnectionWriteFlows {
             // Linux takes the ACK after a SYN without a SYN-ACK for invalid, but accepts it as the reply to a reversed
             // SYN. That ACK then recreates the entry in its own direction.
             store(140, OPEN, family, replace, flows);
+            // Linux ignores "force" if the packet was last tracked in another zone, as it is for a reply entry.
+            Action lookUp = new Action.Conntrack(Action.Conntrack.ZONE_IN_REGISTER, Action.Conntrack.NO_RECIRCULATION);
+            replace = sequence(reverse, List.of(lookUp, FORCE), reverse);
             // Linux skips a packet that it has tracked in the same zone just before.
             List<Action> otherZone =
                     List.of(new Action.Conntrack(intent.zones().admitted(), Action.Conntrack.NO_RECIRCULATION));

@@ -26,9 +26,12 @@ public final class EchoProcess implements AutoCloseable {
         }
         var command = new ArrayList<>(List.of("python3", file.toString()));
         command.addAll(arguments);
-        process = new ProcessBuilder(namespace.inside(command.toArray(String[]::new)))
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        var builder = new ProcessBuilder(namespace.inside(command.toArray(String[]::new)));
+        if (PrivateSwitch.onKernel()) {
+            // A UDP reply can overtake its flow's copy while that waits for an upcall.
+            builder.environment().put("FIRST_REPLY_MAY_BE_LOST", "1");
+        }
+        process = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
         commands = new PrintWriter(process.outputWriter(), true);
     }
 
