@@ -23,6 +23,7 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.EchoProcess;
+import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.ovs.testbed.TrackingFixture;
 import io.quorumlb.ovs.testbed.TwoNodes;
 import java.io.IOException;
@@ -176,7 +177,9 @@ public class ReplyEntryPacketsTest {
         }
     }
 
+    /** On the kernel datapath, the first reply after each change of the VIP may come from the other one. */
     @Test
+    @Tag(PrivateSwitch.USERSPACE_ONLY)
     void udpClientAlternatesBetweenVipsFromOnePort() throws Exception {
         serve(listeners(1, 2), idle(pool()));
         int ports = freshPorts();
