@@ -108,7 +108,10 @@ record SwitchDump(List<Line> flows) {
         SortedMap<Integer, Integer> owners = new TreeMap<>();
         for (Line flow : flows) {
             if (flow.table() == SLOTS_TABLE && flow.matched(POOL).equals(Optional.of(pool.id()))) {
-                flow.matched(SLOT).ifPresent(slot -> flow.done(OWNER).filter(owner -> owner != NOBODY).ifPresent(owner -> owners.put(slot, owner)));
+                flow.matched(SLOT)
+                        .ifPresent(slot -> flow.done(OWNER)
+                                .filter(owner -> owner != NOBODY)
+                                .ifPresent(owner -> owners.put(slot, owner)));
             }
         }
         return owners;
