@@ -51,7 +51,8 @@ final class NatFlows implements ForwardingFlows {
                     var memberFlows = NatMemberFlows.of(
                             listener, pool.id(), member, segment.port(), shared, intent.zones(), flows);
                     memberFlows.addRequests();
-                    if (!covered.getOrDefault(listener.id(), Set.of()).contains(ReplySource.of(listener, member))) {
+                    Set<ReplySource> elsewhere = covered.get(listener.id());
+                    if (elsewhere == null || !elsewhere.contains(ReplySource.of(listener, member))) {
                         memberFlows.addReplies();
                     }
                 }
