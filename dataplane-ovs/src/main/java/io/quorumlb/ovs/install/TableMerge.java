@@ -15,12 +15,6 @@ public final class TableMerge {
     /** A collision only makes one copy replace an entry that it would otherwise have kept, or the reverse. */
     private static final int HASH_BITS = 24;
 
-    /**
-     * The sweep refreshes a half-closed connection long before this. Each transfer would give an ended connection a new
-     * timeout, and let it outlive the reservation of its source port.
-     */
-    private static final long CLOSED_SECONDS_MIN = 10;
-
     private final ConnectionTable table;
     private final long tag;
     private final BitSet carriedConnections = new BitSet();
@@ -58,8 +52,6 @@ public final class TableMerge {
     /** Includes closed entries, whose connections may be half-closed. */
     private static List<ConnectionEntry> established(ConnectionTable table, int part) throws DatapathException {
         return table.read(part).stream()
-                .filter(stored ->
-                        !stored.entry().is(ConnectionEntry.CLOSED) || stored.secondsLeft() >= CLOSED_SECONDS_MIN)
                 .map(StoredEntry::entry)
                 .filter(entry -> entry.is(ConnectionEntry.ESTABLISHED))
                 .toList();

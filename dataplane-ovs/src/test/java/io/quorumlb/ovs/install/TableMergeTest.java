@@ -1,7 +1,6 @@
 package io.quorumlb.ovs.install;
 
 import static io.quorumlb.net.Protocol.TCP;
-import static io.quorumlb.ovs.connection.ConnectionEntry.CLOSED;
 import static io.quorumlb.ovs.connection.ConnectionEntry.ESTABLISHED;
 import static io.quorumlb.ovs.connection.ConnectionEntry.NATIVE;
 import static io.quorumlb.ovs.connection.TestEntries.LIVE;
@@ -25,13 +24,13 @@ class TableMergeTest {
 
     @Test
     void sourceNatCopiesThatACompletePeerLacksAreDeleted() throws DatapathException {
-        ConnectionEntry ended = store(sourceNat(1, ESTABLISHED), 3600);
-        ConnectionEntry carriedAndEnded = store(sourceNat(2, LIVE), 3600);
-        ConnectionEntry open = store(sourceNat(3, ESTABLISHED), 3600);
-        store(sourceNat(4, LIVE | NATIVE), 3600);
-        store(entry(TCP, 5, LIVE), 3600);
+        ConnectionEntry ended = store(sourceNat(1, ESTABLISHED));
+        ConnectionEntry carriedAndEnded = store(sourceNat(2, LIVE));
+        ConnectionEntry open = store(sourceNat(3, ESTABLISHED));
+        store(sourceNat(4, LIVE | NATIVE));
+        store(entry(TCP, 5, LIVE));
         merge.distrustExistingEntries();
-        store(sourceNat(6, ESTABLISHED), 3600);
+        store(sourceNat(6, ESTABLISHED));
 
         merge.write(List.of(open));
         merge.finish(true);
@@ -41,7 +40,7 @@ class TableMergeTest {
 
     @Test
     void incompletePeerCausesNoDeletion() throws DatapathException {
-        store(sourceNat(1, ESTABLISHED), 3600);
+        store(sourceNat(1, ESTABLISHED));
         merge.distrustExistingEntries();
 
         merge.finish(false);
@@ -49,17 +48,8 @@ class TableMergeTest {
         assertEquals(List.of(), deleted);
     }
 
-    @Test
-    void closedEntryThatIsAboutToExpireIsNotSent() throws DatapathException {
-        store(sourceNat(1, ESTABLISHED | CLOSED), 2);
-        ConnectionEntry halfClosed = store(sourceNat(2, ESTABLISHED | CLOSED), 15);
-        ConnectionEntry open = store(sourceNat(3, ESTABLISHED), 2);
-
-        assertEquals(List.of(halfClosed, open), TableMerge.read(table, List.of(), 0));
-    }
-
-    private ConnectionEntry store(ConnectionEntry entry, int secondsLeft) {
-        stored.add(new StoredEntry(entry, secondsLeft));
+    private ConnectionEntry store(ConnectionEntry entry) {
+        stored.add(new StoredEntry(entry, 3600));
         return entry;
     }
 
