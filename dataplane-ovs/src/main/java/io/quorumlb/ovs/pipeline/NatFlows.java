@@ -60,7 +60,7 @@ final class NatFlows implements ForwardingFlows {
         }
     }
 
-    /** What a reply flow of one listener matches. */
+    /** The match fields of one listener's reply flow. */
     private record ReplySource(String segment, IpAddress address, int port) {
         static ReplySource of(ServedListener listener, ServedMember member) {
             return new ReplySource(member.segment(), member.address(), listener.memberPort(member));

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 record SwitchDump(List<Line> flows) {
     private static final int SLOTS_TABLE = 11;
     private static final int MEMBER_TABLE = 13;
-    private static final int NOBODY = 0;
+    private static final int NO_OWNER = 0;
     private static final String V2_LABEL = "quorumlb/slots/2";
     private static final Pattern LINE = Pattern.compile(
             "cookie=0x(?<cookie>[0-9a-f]+), duration=(?<seconds>[0-9.]+)s, table=(?<table>[0-9]+), n_packets=(?<packets>[0-9]+), .*?"
@@ -110,7 +110,7 @@ record SwitchDump(List<Line> flows) {
             if (flow.table() == SLOTS_TABLE && flow.matched(POOL).equals(Optional.of(pool.id()))) {
                 flow.matched(SLOT)
                         .ifPresent(slot -> flow.done(OWNER)
-                                .filter(owner -> owner != NOBODY)
+                                .filter(owner -> owner != NO_OWNER)
                                 .ifPresent(owner -> owners.put(slot, owner)));
             }
         }
@@ -145,7 +145,7 @@ record SwitchDump(List<Line> flows) {
         try (var out = new DataOutputStream(bytes)) {
             if (pool.version() == HashAlgoVersion.V1) {
                 for (int slot = 0; slot < LabPool.SLOTS; slot++) {
-                    out.writeInt(owners.getOrDefault(slot, NOBODY));
+                    out.writeInt(owners.getOrDefault(slot, NO_OWNER));
                 }
             } else {
                 writeByKeys(pool, owners, out);
@@ -176,7 +176,7 @@ record SwitchDump(List<Line> flows) {
         }
         for (int slot = 0; slot < (ranked.isEmpty() ? 0 : LabPool.SLOTS); slot++) {
             // -1, so 65535, for a slot without owner.
-            out.writeShort(ranked.indexOf(owners.getOrDefault(slot, NOBODY)));
+            out.writeShort(ranked.indexOf(owners.getOrDefault(slot, NO_OWNER)));
         }
     }
 
