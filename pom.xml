@@ -31,6 +31,7 @@
     <module>lbctl</module>
     <module>verify/contracts</module>
     <module>verify/simulation</module>
+    <module>verify/storm</module>
     <module>verify/benchmarks</module>
     <module>verify/architecture</module>
   </modules>
