@@ -20,8 +20,8 @@ public interface ReplicatedLog extends AutoCloseable {
     CompletableFuture<ProposeOutcome> propose(Command command);
 
     /**
-     * Completes with true once this node has applied everything that the current leader had committed at the time of
-     * the call, or with false if no leader responded in time.
+     * Completes with true once this node has applied everything that any leader had committed at the time of the
+     * call, or with false if no leader and majority of the voters responded in time.
      */
     CompletableFuture<Boolean> readBarrier();
 

@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
  * 1024 pending proposals. The outcome names the leader if another node is known to lead. It returns {@code Unknown} if
  * the proposal reached the local log and then timed out after 3 s or lost its leader.
  *
- * <p>{@link #readBarrier} gets the commit index from the leader, which confirms it with a quorum, and waits at most 2 s
- * until this node has applied it.
+ * <p>{@link #readBarrier} applies the leader's commit index and confirms the leader with a majority of the voters, all
+ * within 2 s; see {@link ReadBarrier}.
  *
  * <p>A paused process rejoins automatically when it resumes, however long the pause was.
  *
@@ -68,6 +68,7 @@ public final class RatisLog implements ReplicatedLog {
     private final RaftServer server;
     private final RaftLeadershipTransfer leadershipTransfer;
     private final ElectionGate elections;
+    private final ReadBarrier barrier;
     private final DiskMonitor disk;
     private final StalledConnections connections;
     private final ScheduledExecutorService monitor = Executors.newSingleThreadScheduledExecutor(
@@ -102,6 +103,7 @@ public final class RatisLog implements ReplicatedLog {
         leadershipTransfer = new RaftLeadershipTransfer(settings, server, stateMachine, submissions, threads);
         elections = new ElectionGate(settings, submissions);
         connections = new StalledConnections(threads);
+        barrier = new ReadBarrier(this::applyReadIndex, threads);
         Path log = settings.directory().resolve(settings.groupId().toString()).resolve("current");
         disk = new DiskMonitor(settings.directory(), log, events);
     }
@@ -207,8 +209,17 @@ public final class RatisLog implements ReplicatedLog {
 
     @Override
     public CompletableFuture<Boolean> readBarrier() {
+        try {
+            return barrier.await(division())
+                    .orTimeout(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .handleAsync((passed, failure) -> failure == null && passed, threads);
+        } catch (IOException _) {
+            return CompletableFuture.completedFuture(false);
+        }
+    }
+
+    private CompletableFuture<Boolean> applyReadIndex() {
         return submit(submissions.nextCall(), Message.EMPTY, RaftClientRequest.readRequestType())
-                .orTimeout(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .handleAsync((reply, failure) -> failure == null && reply.isSuccess(), threads);
     }
 

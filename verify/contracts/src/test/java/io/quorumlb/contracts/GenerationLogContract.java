@@ -172,12 +172,12 @@ abstract class GenerationLogContract {
         }
     }
 
-    private boolean barrier(NodeId node) throws Exception {
+    boolean barrier(NodeId node) throws Exception {
         return cluster.get(cluster.log(node).readBarrier());
     }
 
     /** Returns true once a barrier has completed; asks again as a node does. */
-    private boolean confirmed(NodeId node) throws Exception {
+    boolean confirmed(NodeId node) throws Exception {
         for (int asked = 0; asked < TRIES; asked++) {
             if (barrier(node)) {
                 return true;

@@ -1,6 +1,7 @@
 package io.quorumlb.contracts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.model.NodeId;
@@ -59,5 +60,16 @@ class RatisLogContractTest extends GenerationLogContract {
         CompletableFuture.delayedExecutor(1100, TimeUnit.MILLISECONDS).execute(servers::heal);
         assertTrue(servers.get(handedOver));
         assertEquals(heir, leader());
+    }
+
+    /** Ratis alone passes the second barrier, because it reuses the confirmation of the first. */
+    @Test
+    void aLeaderThatLostItsMajorityFailsABarrierBeforeItStepsDown() throws Exception {
+        commitSegments(1, 3);
+        NodeId leader = leader();
+        // The second barrier is for the last index, even if Ratis appends an entry of its own after the write.
+        assertTrue(confirmed(leader) && confirmed(follower()) && confirmed(leader));
+        servers.cut(leader);
+        assertFalse(barrier(leader));
     }
 }
