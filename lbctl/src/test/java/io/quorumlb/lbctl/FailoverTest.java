@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl;
 
+import io.quorumlb.proto.v1.LinearizableReadResponse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -186,5 +187,18 @@ class FailoverTest {
         first.fails("GetClusterStatus", Status.PERMISSION_DENIED.withDescription("viewers only"));
         atBoth("cluster status").endsWith(ExitCode.FAILURE).says("rejected: viewers only");
         assertEquals(0, second.requests().size());
+    }
+
+    @Test
+    void linearizableReadSkipsAnOlderNodeAndNeverFallsBackToAPlainRead() {
+        first.fails("LinearizableRead", Status.UNIMPLEMENTED).answers("GetClusterStatus", Samples.converged());
+        CommandResult.at(first, "cluster status --linearizable --timeout 2m")
+                .endsWith(ExitCode.UNKNOWN)
+                .says("runs a version without linearizable reads");
+        var response = LinearizableReadResponse.newBuilder().setGetClusterStatus(Samples.converged());
+        second.reset().answers("LinearizableRead", response.build());
+        atBoth("cluster status --linearizable --timeout 2m")
+                .endsWith(ExitCode.SUCCESS)
+                .writesGolden("converged.txt");
     }
 }

@@ -35,6 +35,7 @@ final class ClusterClient implements AutoCloseable {
     private static final Duration POLL_MAX = Duration.ofSeconds(5);
 
     private final QuorumlbClient client;
+    private final ControlServiceBlockingStub control;
     private final int endpoints;
     private final TimeBudget budget;
     private final Console console;
@@ -44,7 +45,8 @@ final class ClusterClient implements AutoCloseable {
      *
      * @throws CommandFailure if the settings are inconsistent or a file is unusable
      */
-    ClusterClient(ClusterConnection connection, TimeBudget budget, Console console) {
+    ClusterClient(GlobalOptions options, TimeBudget budget, Console console) {
+        ClusterConnection connection = options.connection(console.environment());
         this.endpoints = connection.endpoints().size();
         this.budget = budget;
         this.console = console;
@@ -55,6 +57,7 @@ final class ClusterClient implements AutoCloseable {
                 .onRetry(failure -> console.printMessage(StatusMessages.describe(failure) + "; trying the next node"));
         try {
             client = builder.build();
+            control = options.linearizable() ? client.linearizable() : client.control();
         } catch (CredentialsException e) {
             throw StatusMessages.failure(e);
         } catch (IllegalArgumentException e) {
@@ -104,8 +107,7 @@ final class ClusterClient implements AutoCloseable {
     }
 
     private ControlServiceBlockingStub within(Duration limit) {
-        return client.control()
-                .withDeadlineAfter(limit)
+        return control.withDeadlineAfter(limit)
                 .withInterceptors(new FeatureLevelCheck(
                         () -> read(stub -> stub.getClusterStatus(GetClusterStatusRequest.getDefaultInstance()))));
     }

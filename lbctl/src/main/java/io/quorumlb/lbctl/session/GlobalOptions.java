@@ -38,6 +38,7 @@ public final class GlobalOptions {
     private final OptionValue<String> tokenFile = OptionValue.empty();
     private final OptionValue<Duration> timeout = OptionValue.empty();
     private final OptionValue<OutputFormat> output = OptionValue.of(OutputFormat.TABLE);
+    private final OptionValue<Boolean> linearizable = OptionValue.of(false);
     private final OptionValue<Boolean> watch = OptionValue.of(false);
     private final OptionValue<Duration> interval = OptionValue.of(Duration.ofSeconds(2));
     private final OptionValue<Boolean> help = OptionValue.of(false);
@@ -123,6 +124,10 @@ public final class GlobalOptions {
                         timeout,
                         "--timeout",
                         "Timeout for the whole command, 1ms..24h. Default: 5s; 60s for commands that wait for the nodes; 11m for pool upgrade."),
+                option(linearizable, boolean.class, "--linearizable")
+                        .description(
+                                "Include every write committed before the command, through any node. Fails without a quorum.")
+                        .build(),
                 option(output, OutputFormat.class, "-o", "--output")
                         .paramLabel("FORMAT")
                         .description(
@@ -221,6 +226,11 @@ public final class GlobalOptions {
     /** Returns true if the user chose the timeout. */
     boolean hasTimeout() {
         return timeout.value().isPresent();
+    }
+
+    /** Returns true if reads must be linearizable. */
+    boolean linearizable() {
+        return linearizable.value().orElseThrow();
     }
 
     /** Returns the output format. */

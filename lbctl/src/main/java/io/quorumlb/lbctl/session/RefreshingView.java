@@ -40,8 +40,7 @@ final class RefreshingView {
             throw usage("--watch requires a terminal: repeat the command instead, or use 'lbctl watch'");
         }
         Duration interval = options.interval().orElseThrow();
-        try (var client = new ClusterClient(
-                options.connection(console.environment()), new TimeBudget(options.timeout()), console)) {
+        try (var client = new ClusterClient(options, new TimeBudget(options.timeout()), console)) {
             console.out().print(CLEAR);
             while (true) {
                 try {

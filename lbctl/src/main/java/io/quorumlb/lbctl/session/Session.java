@@ -419,7 +419,7 @@ public final class Session {
         if (options.interval().isPresent()) {
             throw new CommandFailure(ExitCode.USAGE, "--watch applies only to read-only commands: remove it");
         }
-        return new ClusterClient(options.connection(console.environment()), budget, console);
+        return new ClusterClient(options, budget, console);
     }
 
     private Output output() {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.quorumlb.client.EndpointFailure.Kind;
+import io.quorumlb.proto.v1.ControlServiceGrpc;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -186,6 +187,18 @@ final class Failover implements AutoCloseable {
                     throw e;
                 }
                 return new CallAttempt.Failed(new EndpointFailure(node.endpoint(), Kind.MISCONFIGURED, e.getMessage()));
+            }
+            if (attempt instanceof CallAttempt.Rejected(var error)
+                    && error.code() == Status.Code.UNIMPLEMENTED
+                    && request.method()
+                            .equals(ControlServiceGrpc.getLinearizableReadMethod()
+                                    .getFullMethodName())) {
+                // During a rolling upgrade another node may serve it.
+                return new CallAttempt.Failed(new EndpointFailure(
+                        node.endpoint(),
+                        Kind.MISCONFIGURED,
+                        "runs a version without linearizable reads: upgrade it",
+                        Optional.of(error.code())));
             }
             if (attempt instanceof CallAttempt.Failed(var failure) && failure.kind() == Kind.UNKNOWN_OUTCOME) {
                 deadline = deadline.offset(

@@ -1,5 +1,6 @@
 package io.quorumlb.client;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -48,7 +49,7 @@ final class HttpChannel extends Channel {
         private final MethodDescriptor<Q, R> method;
         private final CallOptions options;
         private Optional<Listener<R>> listener = Optional.empty();
-        private Optional<Request> request = Optional.empty();
+        private Optional<Message> request = Optional.empty();
 
         Call(MethodDescriptor<Q, R> method, CallOptions options) {
             this.method = method;
@@ -72,12 +73,15 @@ final class HttpChannel extends Channel {
 
         @Override
         public void sendMessage(Q message) {
-            request = Optional.of(Request.of(method, (Message) message));
+            request = Optional.of((Message) message);
         }
 
         @Override
         public void halfClose() {
-            Request sent = request.orElseThrow();
+            Message message = request.orElseThrow();
+            Optional<LinearizableRead> wrapped =
+                    options.getOption(LinearizableRead.ENABLED) ? LinearizableRead.of(message) : Optional.empty();
+            Request sent = wrapped.map(LinearizableRead::request).orElseGet(() -> Request.of(method, message));
             Deadline deadline = options.getDeadline();
             // The caller's own deadline is absolute, so it includes the node's wait.
             Duration total = deadline == null ? timeout : Deadlines.remaining(deadline);
@@ -85,7 +89,11 @@ final class HttpChannel extends Channel {
                     total,
                     Objects.requireNonNullElse(options.getOption(QuorumlbClient.ENDPOINT_TIMEOUT), total),
                     deadline == null ? sent.serverWait() : Duration.ZERO);
-            R response = method.parseResponse(failover.call(sent, limits).newInput());
+            ByteString body = failover.call(sent, limits);
+            R response =
+                    method.parseResponse(wrapped.map(read -> read.unwrap(body).toByteString())
+                            .orElse(body)
+                            .newInput());
             listener.orElseThrow().onMessage(response);
             listener.orElseThrow().onClose(Status.OK, new Metadata());
         }

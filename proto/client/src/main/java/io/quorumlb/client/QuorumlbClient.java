@@ -59,6 +59,15 @@ public final class QuorumlbClient implements AutoCloseable {
     }
 
     /**
+     * Returns a stub like {@link #control} whose reads and dry runs are linearizable: they include every write that was
+     * committed before the call, through any node. Without a quorum they throw {@link UnavailableException}. Nodes
+     * whose version lacks {@code LinearizableRead} are skipped. RPCs that it does not cover are sent unchanged.
+     */
+    public ControlServiceBlockingStub linearizable() {
+        return control.withOption(LinearizableRead.ENABLED, true);
+    }
+
+    /**
      * Starts a watch at the current end of the Raft log. To miss no change, start the watch first and then list the objects.
      *
      * @throws QuorumlbException if no node reports the current index

@@ -39,7 +39,7 @@ record Request(String method, ByteString body, Optional<String> requestId, Durat
         return new Request(method.getFullMethodName(), identified.toByteString(), Optional.of(id), Duration.ZERO);
     }
 
-    private static boolean isDryRun(Message message) {
+    static boolean isDryRun(Message message) {
         FieldDescriptor field = message.getDescriptorForType().findFieldByName("dry_run");
         return field != null && message.getField(field) instanceof Boolean dryRun && dryRun;
     }

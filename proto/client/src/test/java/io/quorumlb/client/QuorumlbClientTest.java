@@ -354,4 +354,23 @@ class QuorumlbClientTest {
         assertTrue(
                 page.contains(code.substring(code.indexOf("public final class"))), "java-client.md shows the example");
     }
+
+    @Test
+    void linearizableReadIncludesAWriteThroughAnotherNode() {
+        try (QuorumlbClient writer = cluster.only(1).build();
+                QuorumlbClient reader = cluster.only(2).build()) {
+            for (int i = 0; i < 10; i++) {
+                // Writes pass through the same stub unchanged.
+                long revision = writer.linearizable()
+                        .createSegment(segment("linearizable-" + i))
+                        .getRevision();
+                var list = ListSegmentsRequest.newBuilder()
+                        .setName("linearizable-" + i)
+                        .build();
+                assertEquals(
+                        revision,
+                        reader.linearizable().listSegments(list).getSegments(0).getRevision());
+            }
+        }
+    }
 }

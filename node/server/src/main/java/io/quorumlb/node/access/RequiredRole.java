@@ -7,6 +7,7 @@ import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.proto.v1.AccessProto;
+import io.quorumlb.proto.v1.LinearizableReadRequest;
 import java.util.Map;
 
 /** Reads the role that a call requires from the proto options. The default is admin. */
@@ -33,6 +34,9 @@ final class RequiredRole {
 
     /** Returns the role that a method requires for this request. */
     static Role of(MethodDescriptor method, Message request) {
+        if (request instanceof LinearizableReadRequest read) {
+            return ofWrapped(method, read);
+        }
         Role required = of(method);
         for (Map.Entry<FieldDescriptor, Object> field : request.getAllFields().entrySet()) {
             var options = field.getKey().getOptions();
@@ -45,6 +49,18 @@ final class RequiredRole {
             }
         }
         return required;
+    }
+
+    /** Returns the role that the wrapped request requires of its own method. */
+    private static Role ofWrapped(MethodDescriptor wrapper, LinearizableReadRequest read) {
+        for (Object field : read.getAllFields().values()) {
+            for (MethodDescriptor method : wrapper.getService().getMethods()) {
+                if (field instanceof Message request && method.getInputType().equals(request.getDescriptorForType())) {
+                    return of(method, request);
+                }
+            }
+        }
+        return of(wrapper);
     }
 
     private static Role role(io.quorumlb.proto.v1.Role role) {

@@ -4,10 +4,12 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Origin;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.node.access.RolePermits;
+import io.quorumlb.node.api.call.LinearizableReadHandler;
 import io.quorumlb.node.api.call.MethodRegistry;
 import io.quorumlb.node.api.call.ReadConsistency;
 import io.quorumlb.node.api.call.RoleThreads;
@@ -110,6 +112,13 @@ final class RpcRegistry {
     /** Registers such a read with a concurrency limit, which leaves CPU for the node's own threads. */
     <Q, A> void read(MethodDescriptor<Q, A> method, Function<Q, A> view) {
         fromApplied(method, withReadPermit(view));
+    }
+
+    /** Registers the RPC that executes any other read behind a read barrier. */
+    void linearizableRead(ReplicatedLog log) {
+        calls.unary(
+                ControlServiceGrpc.getLinearizableReadMethod(),
+                new LinearizableReadHandler(log, watch, reads, calls, nanoTime));
     }
 
     /** Registers a read of the current state, however stale; the response reports the lag. */

@@ -8,8 +8,10 @@ import com.google.protobuf.Message;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.proto.v1.AccessProto;
 import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.BackupRequest;
 import io.quorumlb.proto.v1.CompactPoolRequest;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.LinearizableReadRequest;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -18,7 +20,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the roles that the proto files declare for each call. */
 class RequiredRoleTest {
-    private static final Pattern READ = Pattern.compile("(List|Get|Export|Watch|WaitFor|Explain|Diff|Diagnose).*");
+    private static final Pattern READ =
+            Pattern.compile("(List|Get|Export|Watch|WaitFor|Explain|Diff|Diagnose|LinearizableRead).*");
 
     static Stream<MethodDescriptor> methods() {
         return ControlServiceGrpc.getServiceDescriptor().getMethods().stream().map(RequiredRole::method);
@@ -64,5 +67,22 @@ class RequiredRoleTest {
 
     private static Role apply(Message.Builder request) {
         return RequiredRole.of(method("Apply"), request.build());
+    }
+
+    @Test
+    void aLinearizableReadRequiresTheRoleOfTheWrappedRequest() {
+        var read = LinearizableReadRequest.newBuilder();
+        MethodDescriptor method = method("LinearizableRead");
+        assertEquals(Role.VIEWER, RequiredRole.of(method, read.build()));
+        assertEquals(
+                Role.ADMIN,
+                RequiredRole.of(
+                        method,
+                        read.setBackup(BackupRequest.getDefaultInstance()).build()));
+        assertEquals(
+                Role.VIEWER,
+                RequiredRole.of(
+                        method,
+                        read.setApply(ApplyRequest.newBuilder().setDryRun(true)).build()));
     }
 }

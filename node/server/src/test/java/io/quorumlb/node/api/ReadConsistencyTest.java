@@ -2,6 +2,7 @@ package io.quorumlb.node.api;
 
 import static io.quorumlb.node.api.ApiCalls.call;
 import static io.quorumlb.node.api.CallAssertions.refused;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status.Code;
@@ -10,9 +11,15 @@ import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.state.ChangeJournal;
+import io.quorumlb.proto.v1.AccessProto;
+import io.quorumlb.proto.v1.LinearizableReadRequest;
+import io.quorumlb.proto.v1.LinearizableReadResponse;
+import io.quorumlb.proto.v1.Role;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,6 +61,81 @@ class ReadConsistencyTest {
                     state -> state.cluster().nodes().members().size() == 2, Duration.ofSeconds(60)));
             slow.watch.publish(site.node.watch.current());
             assertTrue(call(slow.channel, "ListNodes", "").toString().contains("n4"));
+        }
+    }
+
+    @Test
+    void aLinearizableReadWaitsUntilTheAppliedEntriesArePublished() throws Exception {
+        try (var slow = new LaggingNode(site.node, site.node.journal)) {
+            var _ = site.node.commit(Command.setMemberWeight("web", "be2", 7));
+            // The plain RPC does not wait, so the wait is that of LinearizableRead.
+            call(slow.channel, "GetClusterStatus", "");
+            refused(
+                    Code.UNAVAILABLE,
+                    "has not caught up",
+                    () -> call(slow.channel, "LinearizableRead", "get_cluster_status {}"));
+        }
+    }
+
+    @Test
+    void aLinearizableReadReturnsTheResponseOfTheWrappedRpc() throws Exception {
+        var response = (LinearizableReadResponse) call(site.node.channel, "LinearizableRead", "export {}");
+        assertEquals(call(site.node.channel, "Export", ""), response.getExport());
+        refused(Code.NOT_FOUND, "nil", () -> call(site.node.channel, "LinearizableRead", "list_pools { name: 'nil' }"));
+    }
+
+    @Test
+    void aLinearizableReadFailsIfTheBarrierFailsOrHangs() throws Exception {
+        for (var barrier : List.of(CompletableFuture.completedFuture(false), new CompletableFuture<Boolean>())) {
+            site.node.log.barrier(barrier);
+            refused(
+                    Code.UNAVAILABLE,
+                    "majority of the voters",
+                    () -> call(site.node.channel, "LinearizableRead", "export {}"));
+            call(site.node.channel, "Export", "");
+        }
+    }
+
+    @Test
+    void aLinearizableReadRejectsAWriteAndAnEmptyRequest() {
+        refused(
+                Code.INVALID_ARGUMENT,
+                "undo.dry_run must be set",
+                () -> call(site.node.channel, "LinearizableRead", "undo {}"));
+        refused(Code.INVALID_ARGUMENT, "set one field", () -> call(site.node.channel, "LinearizableRead", ""));
+    }
+
+    @Test
+    void linearizableReadCoversEveryReadOfCommittedStateAndNoOtherWrite() {
+        Set<String> waitsAndObservations = Set.of(
+                "Watch",
+                "ListChanges",
+                "WaitForGeneration",
+                "ListNeighbours",
+                "GetCounters",
+                "Diagnose",
+                "LinearizableRead");
+        List<String> expected = ApiSchema.CONTROL.getMethods().stream()
+                .filter(method -> method.getOptions().getExtension(AccessProto.requiredRole) == Role.ROLE_VIEWER
+                        || method.getName().equals("Backup")
+                        || method.getInputType().findFieldByName("dry_run") != null)
+                .map(method -> method.getName())
+                .filter(name -> !waitsAndObservations.contains(name))
+                .sorted()
+                .toList();
+        var requests = LinearizableReadRequest.getDescriptor().getFields();
+        assertEquals(
+                expected,
+                requests.stream()
+                        .map(field -> field.getMessageType().getName().replace("Request", ""))
+                        .sorted()
+                        .toList());
+        for (var field : requests) {
+            var response = LinearizableReadResponse.getDescriptor().findFieldByNumber(field.getNumber());
+            assertEquals(field.getName(), response.getName());
+            assertEquals(
+                    field.getMessageType().getName().replace("Request", "Response"),
+                    response.getMessageType().getName());
         }
     }
 }

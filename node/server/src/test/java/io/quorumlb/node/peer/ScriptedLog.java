@@ -16,6 +16,7 @@ public final class ScriptedLog implements ReplicatedLog {
     private final List<Command> proposed = Collections.synchronizedList(new ArrayList<>());
     private final List<Optional<NodeId>> handedOver = Collections.synchronizedList(new ArrayList<>());
     private volatile boolean leads;
+    private volatile CompletableFuture<Boolean> barrier = CompletableFuture.completedFuture(true);
     private volatile Function<Command, CompletableFuture<ProposeOutcome>> answer =
             _ -> CompletableFuture.completedFuture(new ProposeOutcome.Unknown("the test gave no answer"));
 
@@ -44,7 +45,12 @@ public final class ScriptedLog implements ReplicatedLog {
 
     @Override
     public CompletableFuture<Boolean> readBarrier() {
-        return CompletableFuture.completedFuture(true);
+        return barrier;
+    }
+
+    /** Sets the result of all later read barriers. */
+    public void barrier(CompletableFuture<Boolean> result) {
+        barrier = result;
     }
 
     /** Has a leadership to give away from now on. */

@@ -1,5 +1,6 @@
 package io.quorumlb.node.api.call;
 
+import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
@@ -7,6 +8,9 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.quorumlb.node.api.error.ApiErrors;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class MethodRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(MethodRegistry.class);
 
+    private final Map<Class<?>, UnaryHandler<?, ?>> handlers = new ConcurrentHashMap<>();
     private final ServerServiceDefinition.Builder service;
     private final Function<StatusRuntimeException, StatusRuntimeException> errorDecorator;
 
@@ -42,7 +47,16 @@ public final class MethodRegistry {
         this.errorDecorator = errorDecorator;
     }
 
+    /** Returns the registered handler of the unary method with this request type. */
+    @SuppressWarnings("unchecked") // Each method has its own request type, and all responses are messages.
+    <Q extends Message> UnaryHandler<Q, Message> handlerOf(Q request) {
+        return (UnaryHandler<Q, Message>) Objects.requireNonNull(handlers.get(request.getClass()));
+    }
+
     public <Q, A> void unary(MethodDescriptor<Q, A> method, UnaryHandler<Q, A> handler) {
+        if (method.getRequestMarshaller() instanceof MethodDescriptor.ReflectableMarshaller<Q> requests) {
+            handlers.put(requests.getMessageClass(), handler);
+        }
         service.addMethod(
                 method,
                 ServerCalls.asyncUnaryCall(
