@@ -1,5 +1,7 @@
 package io.quorumlb.storm.check;
 
+import java.util.Locale;
+
 /** The result of checking a history, from best to worst. */
 public enum Verdict {
     /** The history is complete, and satisfies every rule. */
@@ -17,5 +19,10 @@ public enum Verdict {
 
     public int exitCode() {
         return exitCode;
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
     }
 }

@@ -1,0 +1,102 @@
+package io.quorumlb.storm.check;
+
+import static io.quorumlb.storm.check.Span.SECOND;
+
+import io.quorumlb.proto.v1.Forwarding;
+import io.quorumlb.proto.v1.HealthMonitor;
+import io.quorumlb.proto.v1.Pool;
+
+/** The reaction times that the documentation states, in microseconds. Each names its page in docs/. */
+final class Bounds {
+    /** Added to each reaction once: the documented times are typical ones, and the clients measure from outside. */
+    static final long TOLERANCE = SECOND;
+
+    /** reference/benchmarks.md: from a commit until all switches have it. */
+    static final long INSTALL = SECOND;
+
+    /** concepts/connections.md: the leader's wait for the nodes to track the slots that will move. */
+    static final long TRACKING = 2 * SECOND;
+
+    /** concepts/health-and-quorum.md: one round of an election. */
+    static final long ELECTION = SECOND;
+
+    /** configuration/pools.md: a new leader's wait for fresh observations. */
+    static final long SETTLING = 3 * SECOND;
+
+    /** concepts/traffic.md: BFD removes a dead node's route. */
+    static final long ROUTE_WITHDRAWAL = SECOND / 2;
+
+    /** internals/protocol/vips.md: a dead node's VIPs and gateways fail over. */
+    static final long FAILOVER = 3 * SECOND / 2;
+
+    /** internals/protocol/gateways.md: a node keeps its VIPs and gateways while it fills its connection table. */
+    static final long FILLING = 3 * SECOND;
+
+    /** internals/protocol/health.md: a node without its router leaves service. */
+    static final long LEAVING = 6 * SECOND;
+
+    /** concepts/traffic.md: the switches follow a changed MAC address. */
+    static final long NEIGHBOUR = 2 * SECOND;
+
+    /** concepts/traffic.md: the watchdog demotes the routes of a node without a controller. */
+    static final long WATCHDOG = 10 * SECOND;
+
+    /** limitations.md: a connection counts as established once its copy has had this time. */
+    static final long COPY = SECOND;
+
+    /** limitations.md: a lost copy is repeated. */
+    static final long COPY_REPEAT = 10 * SECOND;
+
+    /** concepts/connections.md: a UDP flow must send within this time after its slot has moved. */
+    static final long UDP_LEARNING = 10 * SECOND;
+
+    /** configuration/source-nat.md: the shortest UDP timeout. */
+    static final long SOURCE_NAT_UDP_IDLE = 30 * SECOND;
+
+    /** concepts/connections.md: the changes of a new pool start no handover for this time plus one probe interval. */
+    static final long POOL_STARTUP = 5 * SECOND;
+
+    /** internals/storm-checker.md: the cluster converges after the last disruption has ended. */
+    static final long CONVERGENCE = 45 * SECOND;
+
+    private Bounds() {}
+
+    static long millis(long millis) {
+        return millis * 1_000;
+    }
+
+    /** Returns the time from a member's failure until the switches have dropped it. */
+    static long detection(Pool pool) {
+        HealthMonitor monitor = pool.getMonitor();
+        return probe(pool)
+                + millis((monitor.getFall() - 1L) * monitor.getFastIntervalMillis()
+                        + pool.getGuards().getGenerationIntervalMillis())
+                + INSTALL;
+    }
+
+    /** Returns the time from a member's recovery or creation until it gets traffic. */
+    static long rise(Pool pool) {
+        return probe(pool)
+                + millis((pool.getMonitor().getRise() - 1L) * pool.getMonitor().getIntervalMillis()
+                        + pool.getGuards().getGenerationIntervalMillis())
+                + TRACKING
+                + INSTALL;
+    }
+
+    /** Returns the time until a node's next probe of a member has ended. */
+    static long probe(Pool pool) {
+        return millis(
+                pool.getMonitor().getIntervalMillis() + (long) pool.getMonitor().getTimeoutMillis());
+    }
+
+    static long tcpIdle(Pool pool) {
+        return pool.getTcpIdleTimeoutMillis() == 0 ? 3_600 * SECOND : millis(pool.getTcpIdleTimeoutMillis());
+    }
+
+    static long udpIdle(Pool pool) {
+        if (pool.getForwarding() == Forwarding.FORWARDING_SOURCE_NAT) {
+            return SOURCE_NAT_UDP_IDLE;
+        }
+        return pool.getUdpIdleTimeoutMillis() == 0 ? 60 * SECOND : millis(pool.getUdpIdleTimeoutMillis());
+    }
+}

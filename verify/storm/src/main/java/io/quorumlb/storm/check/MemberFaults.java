@@ -1,0 +1,129 @@
+package io.quorumlb.storm.check;
+
+import static io.quorumlb.storm.check.Span.SECOND;
+
+import io.quorumlb.proto.v1.MonitorType;
+import io.quorumlb.storm.check.Service.Settings;
+import io.quorumlb.storm.history.Disruption.Kind;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** How the faults of member hosts affect one listener. */
+final class MemberFaults {
+    static final Set<Kind> KINDS = EnumSet.range(Kind.KILL_MEMBER, Kind.SLOW_MEMBER_LINK);
+
+    /** A released server has to start, and a reconnected host has to resolve its neighbours. */
+    private static final long RESTART = 2 * SECOND;
+
+    /** Linux trusts a neighbour entry for up to 45 s, and then probes it for 8 s. */
+    private static final long ROUTER_NEIGHBOUR_TIMEOUT = 55 * SECOND;
+
+    private final Run run;
+    private final Service service;
+    private final List<Fault> faults = new ArrayList<>();
+    private final List<Span> falseVerdicts = new ArrayList<>();
+    private final List<Span> damped;
+    private final Map<String, List<Span>> ineligible = new HashMap<>();
+
+    /**
+     * One fault of one host.
+     *
+     * @param routed the host is behind a router, so the router has to follow its MAC address and not the nodes
+     */
+    record Fault(Episode episode, String host, boolean routed) {
+        Kind kind() {
+            return episode.kind();
+        }
+
+        /** Returns the time in which the host may not have served. */
+        Span down() {
+            if (kind() == Kind.CHANGE_MAC) {
+                return episode.span().widen(0, routed ? ROUTER_NEIGHBOUR_TIMEOUT : Bounds.NEIGHBOUR + Bounds.TOLERANCE);
+            }
+            return episode.span().widen(0, RESTART);
+        }
+    }
+
+    MemberFaults(Service service, Run run) {
+        this.run = run;
+        this.service = service;
+        damped = run.reports.timesOf(
+                service.pools,
+                report -> report.getHoldsList().stream()
+                        .anyMatch(hold -> hold.getCode().equals("held-down-flapping")));
+        run.episodes.stream()
+                .filter(episode -> KINDS.contains(episode.kind()))
+                .forEach(episode -> episode.targets()
+                        .forEach(host -> faults.add(new Fault(episode, host, service.isRouted(host)))));
+        for (Span blind : run.nodes.majorityBlind()) {
+            Span evidence = blind.widen(0, service.longest(blind, Bounds::detection));
+            if (service.poolsDuring(blind)
+                            .anyMatch(pool -> pool.getGuards().getMassFailurePercent() > 50
+                                    || pool.getOverride().getGuardsCount() > 0)
+                    || evidence.overlapsAny(run.nodes.allBlind())) {
+                falseVerdicts.add(blind);
+            }
+        }
+    }
+
+    List<Fault> all() {
+        return faults;
+    }
+
+    /** Returns the times at which healthy members could fail their checks, and no guard had to keep them. */
+    List<Span> falseVerdicts() {
+        return falseVerdicts;
+    }
+
+    /** Returns true if the health checks need not remove the host during this fault. */
+    boolean isUndetectable(Fault fault) {
+        return fault.kind() == Kind.SLOW_MEMBER_LINK
+                || service.during(fault.down()).stream()
+                        .anyMatch(settings -> settings.heldUp().contains(fault.host())
+                                || settings.pools().stream()
+                                        .anyMatch(pool -> pool.getMonitorUntried()
+                                                || pool.getGuards().getPanicPercent() > 0
+                                                || (fault.kind() == Kind.PAUSE_MEMBER
+                                                        && pool.getMonitor().getType()
+                                                                == MonitorType.MONITOR_TYPE_TCP)));
+    }
+
+    /** Returns the times at which a host may have been out of the listener's pools because of its health. */
+    List<Span> ineligible(String host) {
+        return ineligible.computeIfAbsent(host, _ -> {
+            List<Span> failures = new ArrayList<>(falseVerdicts);
+            faults.stream().filter(fault -> fault.host().equals(host)).forEach(fault -> failures.add(fault.down()));
+            return Span.union(failures.stream()
+                    .flatMap(
+                            failure -> run
+                                    .nodes
+                                    .lag(failure, service.longest(failure, Bounds::rise), run.nodes.verdictStalls())
+                                    .stream()));
+        });
+    }
+
+    /** Returns true if a guard may have kept a member out for flapping. It never keeps out the last healthy one. */
+    boolean isDamped(Span time) {
+        return time.overlapsAny(damped);
+    }
+
+    /** Returns true if the listener may have had too few healthy, enabled members at a time. */
+    boolean mayBeEmpty(long time) {
+        List<Settings> versions = service.during(Span.at(time));
+        return versions.stream()
+                .anyMatch(settings -> settings.pools().stream().allMatch(pool -> {
+                    // A member that has just been enabled or created may not serve yet.
+                    long serving = settings.accepting().getOrDefault(pool.getName(), Set.of()).stream()
+                            .filter(host ->
+                                    service.exists(host) && versions.stream().allMatch(other -> other.accepts(host)))
+                            .filter(host -> !Span.at(time).overlapsAny(ineligible(host)))
+                            .count();
+                    return serving < Math.max(1, pool.getMinEligible())
+                            || (pool.getMinEligible() > 1 && isDamped(Span.at(time)));
+                }));
+    }
+}

@@ -1,0 +1,281 @@
+package io.quorumlb.storm.check;
+
+import io.quorumlb.proto.v1.ConnectionTableState;
+import io.quorumlb.proto.v1.InstallState;
+import io.quorumlb.proto.v1.NodeReport;
+import io.quorumlb.proto.v1.VotingRole;
+import io.quorumlb.storm.history.Call;
+import io.quorumlb.storm.history.Disruption.Kind;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * What the disruptions of nodes kept the cluster from doing, and for how long. A node's own report can end such a time,
+ * but only an injected disruption starts one, and the convergence bound limits it.
+ */
+final class NodeFaults {
+    /** The node's switch stops forwarding, or loses its flows or connections. */
+    static final Set<Kind> SWITCH_LOST =
+            EnumSet.of(Kind.PAUSE_NODE, Kind.UNPLUG_NODE, Kind.RESTART_OVS, Kind.WIPE_FLOWS, Kind.REPLACE_NODE);
+
+    /** The node's traffic goes to the others. */
+    static final Set<Kind> OUT_OF_TRAFFIC = with(
+            SWITCH_LOST,
+            Kind.PARTITION_CLIENT,
+            Kind.BGP_LOSS,
+            Kind.BLIND_OBSERVER,
+            Kind.MAINTENANCE,
+            Kind.ADD_NODE,
+            Kind.REMOVE_NODE);
+
+    /** The node may not apply the Raft log or vote, while its switch forwards. */
+    private static final Set<Kind> STALE = EnumSet.of(
+            Kind.PARTITION_CONTROL,
+            Kind.PARTITION_LOG,
+            Kind.KILL_CONTROLLER,
+            Kind.FILL_DISK,
+            Kind.SLOW_DISK,
+            Kind.CLOCK_STEP,
+            Kind.REPLACE_NODE);
+
+    private static final Set<Kind> NO_VOTE = with(STALE, Kind.PAUSE_NODE, Kind.UNPLUG_NODE);
+
+    /** The node's probes of healthy members fail. */
+    private static final Set<Kind> BLIND = with(SWITCH_LOST, Kind.BLIND_OBSERVER, Kind.PARTITION_CLIENT);
+
+    private static final Set<Kind> NO_VERDICT = with(
+            NO_VOTE, Kind.RESTART_OVS, Kind.WIPE_FLOWS, Kind.BLIND_OBSERVER, Kind.PARTITION_CLIENT, Kind.CUT_GOSSIP);
+
+    private static final Set<Kind> CHANGES_LEADER =
+            EnumSet.of(Kind.TRANSFER_LEADERSHIP, Kind.MAINTENANCE, Kind.ADD_NODE, Kind.REMOVE_NODE, Kind.REPLACE_NODE);
+
+    private static final Set<InstallState> RECOVERED =
+            EnumSet.of(InstallState.INSTALL_STATE_CONVERGED, InstallState.INSTALL_STATE_INSTALLING);
+
+    private static final int ELECTION_ROUNDS_MAX = 8;
+
+    private final Reports reports;
+    private final List<Impairment> impairments = new ArrayList<>();
+    private final List<Span> commitStalls;
+    private final List<Span> verdictStalls;
+
+    /**
+     * One disruption of one node.
+     *
+     * @param span from its beginning until the node reported that it had recovered
+     */
+    record Impairment(Episode episode, String node, Span span) {
+        Kind kind() {
+            return episode.kind();
+        }
+
+        /** Returns the time in which the node's switch may forward with outdated flows; empty if there is none. */
+        Span stale() {
+            if (kind() == Kind.PAUSE_NODE || kind() == Kind.UNPLUG_NODE) {
+                return new Span(episode.healing(), span.to() + Bounds.INSTALL);
+            }
+            return STALE.contains(kind()) ? span.widen(0, Bounds.INSTALL) : new Span(0, -1);
+        }
+    }
+
+    NodeFaults(List<Episode> episodes, Reports reports) {
+        this.reports = reports;
+        for (Episode episode : episodes) {
+            if (!MemberFaults.KINDS.contains(episode.kind())) {
+                episode.targets().forEach(node -> impairment(episode, node).ifPresent(impairments::add));
+            }
+        }
+        List<Span> elections = Stream.concat(
+                        episodes.stream().flatMap(episode -> election(episode).stream()),
+                        of(CHANGES_LEADER).stream().flatMap(this::plannedElections))
+                .toList();
+        commitStalls = Span.union(Stream.concat(elections.stream(), affecting(NO_VOTE, Share.QUORUM).stream()));
+        verdictStalls = Span.union(Stream.concat(
+                commitStalls.stream().map(stall -> stall.widen(0, Bounds.SETTLING)),
+                affecting(NO_VERDICT, Share.QUORUM).stream()));
+    }
+
+    private static Set<Kind> with(Set<Kind> kinds, Kind... more) {
+        Set<Kind> all = EnumSet.copyOf(kinds);
+        all.addAll(List.of(more));
+        return all;
+    }
+
+    private Optional<Impairment> impairment(Episode episode, String node) {
+        Optional<Long> end = Optional.of(episode.healed());
+        if (episode.kind() == Kind.CLOCK_STEP) {
+            // Only the restart that loads the offset impairs the node.
+            end = reports.failed().stream()
+                    .filter(call -> call.node().equals(node) && episode.span().contains(call.at()))
+                    .map(Call::at)
+                    .findFirst();
+        }
+        return end.map(from -> new Impairment(
+                episode,
+                node,
+                new Span(episode.begin(), episode.kind() == Kind.REMOVE_NODE ? from : recovery(node, from))));
+    }
+
+    private long recovery(String node, long healed) {
+        Span allowed = new Span(healed, healed + Bounds.CONVERGENCE);
+        return reports.clusters().stream()
+                .filter(sample -> allowed.contains(sample.call().at())
+                        && sample.call().node().equals(node))
+                .filter(sample -> sample.own().filter(NodeFaults::hasRecovered).isPresent())
+                .map(sample -> Math.min(sample.call().end(), allowed.to()))
+                .findFirst()
+                .orElse(allowed.to());
+    }
+
+    private static boolean hasRecovered(NodeReport report) {
+        return !report.getLeader().isEmpty()
+                && report.getPoolsList().stream().allMatch(pool -> RECOVERED.contains(pool.getState()))
+                && report.getDatapath().getConnectionTable().getState()
+                        == ConnectionTableState.CONNECTION_TABLE_STATE_COMPLETE;
+    }
+
+    /** Returns the time for which a disruption left the cluster without a working leader. */
+    private Optional<Span> election(Episode episode) {
+        Kind kind = episode.kind();
+
+        boolean slows = kind == Kind.SLOW_DISK || kind == Kind.SLOW_NODE_LINK || kind == Kind.FILL_DISK;
+        Span injection = new Span(episode.begin(), slows ? episode.healed() : episode.active());
+        boolean hitsLeader = (slows || NO_VOTE.contains(kind))
+                && reports.around(injection)
+                        .flatMap(sample -> sample.own().stream())
+                        .anyMatch(report -> episode.targets().contains(report.getLeader()));
+        if (!hitsLeader) {
+            return Optional.empty();
+        }
+        // Each split vote takes another term.
+        var terms = reports.around(injection.widen(0, ELECTION_ROUNDS_MAX * Bounds.ELECTION))
+                .flatMap(sample -> sample.own().stream())
+                .filter(report -> !report.getLeader().isEmpty())
+                .mapToLong(NodeReport::getTerm)
+                .summaryStatistics();
+        return Optional.of(injection.widen(
+                0, Math.clamp(terms.getMax() - terms.getMin(), 1, ELECTION_ROUNDS_MAX) * Bounds.ELECTION));
+    }
+
+    /** An operation may change the leader at any point, so the reports have to show when. */
+    private Stream<Span> plannedElections(Impairment operation) {
+        return reports.elections().stream()
+                .filter(operation.span().widen(0, Bounds.SETTLING)::overlaps)
+                .map(election -> new Span(
+                        Math.max(election.from(), election.to() - ELECTION_ROUNDS_MAX * Bounds.ELECTION),
+                        election.to()));
+    }
+
+    private enum Share {
+        /** So many voters that the others are no majority. */
+        QUORUM,
+        MAJORITY,
+        /** All nodes, also those that do not vote. */
+        ALL
+    }
+
+    /** Returns the times at which disruptions of the given kinds affected a share of the nodes. */
+    private List<Span> affecting(Set<Kind> kinds, Share share) {
+        List<Impairment> candidates = of(kinds);
+        List<Long> edges = Stream.concat(
+                        reports.membershipChanges().stream(),
+                        candidates.stream()
+                                .flatMap(it ->
+                                        Stream.of(it.span().from(), it.span().to())))
+                .distinct()
+                .sorted()
+                .toList();
+        return Span.union(IntStream.range(1, edges.size())
+                .mapToObj(i -> new Span(edges.get(i - 1), edges.get(i)))
+                .filter(span -> {
+                    List<String> nodes = reports.nodesAt(span.from()).entrySet().stream()
+                            .filter(node -> share == Share.ALL || node.getValue() == VotingRole.VOTING_ROLE_VOTER)
+                            .map(Map.Entry::getKey)
+                            .toList();
+                    // A cut link between two voters weighs as much as one further voter.
+                    long affected = candidates.stream()
+                            .filter(it -> it.span().contains(span.from())
+                                    && it.span().contains(span.to())
+                                    && nodes.contains(it.node()))
+                            .map(it ->
+                                    it.kind() == Kind.CUT_GOSSIP ? it.episode().toString() : it.node())
+                            .distinct()
+                            .count();
+                    return affected > 0
+                            && switch (share) {
+                                case QUORUM -> affected * 2 >= nodes.size();
+                                case MAJORITY -> affected * 2 > nodes.size();
+                                case ALL -> affected >= nodes.size();
+                            };
+                }));
+    }
+
+    List<Impairment> all() {
+        return impairments;
+    }
+
+    List<Impairment> of(Set<Kind> kinds) {
+        return impairments.stream().filter(it -> kinds.contains(it.kind())).toList();
+    }
+
+    /** Returns the times at which nothing could be committed. */
+    List<Span> commitStalls() {
+        return commitStalls;
+    }
+
+    /** Returns the times at which no health verdict could be reached or committed. */
+    List<Span> verdictStalls() {
+        return verdictStalls;
+    }
+
+    /** Returns the times at which every node was out of traffic. Nodes that are merely blind never all leave. */
+    List<Span> noNodeLeft() {
+        List<Span> otherFaults = of(OUT_OF_TRAFFIC).stream()
+                .filter(it -> it.kind() != Kind.BLIND_OBSERVER)
+                .map(Impairment::span)
+                .toList();
+        return affecting(OUT_OF_TRAFFIC, Share.ALL).stream()
+                .filter(span -> span.overlapsAny(otherFaults))
+                .toList();
+    }
+
+    /** Returns the times at which a majority of the voters could not reach healthy members. */
+    List<Span> majorityBlind() {
+        return affecting(BLIND, Share.MAJORITY);
+    }
+
+    /** Returns the times at which no node could contradict that majority, so that no guard holds its verdicts. */
+    List<Span> allBlind() {
+        return affecting(NO_VERDICT, Share.ALL);
+    }
+
+    /** Returns the end of a reaction that takes some time after a trigger, and starts again after each stall. */
+    static long deadline(long trigger, long time, List<Span> stalls) {
+        long deadline = trigger + time + Bounds.TOLERANCE;
+        for (Span stall : Span.union(stalls.stream())) {
+            if (stall.overlaps(new Span(trigger, deadline))) {
+                deadline = Math.max(deadline, stall.to() + time + Bounds.TOLERANCE);
+            }
+        }
+        return deadline;
+    }
+
+    /**
+     * Returns the times at which some switch may not yet reflect an event: until the reaction's deadline, and for as long
+     * as a node that missed the reaction forwards.
+     */
+    List<Span> lag(Span event, long time, List<Span> stalls) {
+        Span reaction = new Span(event.from(), deadline(event.to(), time, stalls));
+        return Span.union(Stream.concat(
+                Stream.of(reaction),
+                impairments.stream()
+                        .filter(it -> it.span().overlaps(reaction))
+                        .map(it -> it.stale().intersect(new Span(event.from(), Span.NEVER)))));
+    }
+}

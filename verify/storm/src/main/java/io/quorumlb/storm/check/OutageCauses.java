@@ -1,0 +1,210 @@
+package io.quorumlb.storm.check;
+
+import static io.quorumlb.storm.check.Span.SECOND;
+
+import io.quorumlb.proto.v1.EmptyPolicy;
+import io.quorumlb.proto.v1.Forwarding;
+import io.quorumlb.storm.check.Finding.Step;
+import io.quorumlb.storm.check.MemberFaults.Fault;
+import io.quorumlb.storm.check.NodeFaults.Impairment;
+import io.quorumlb.storm.check.Service.Settings;
+import io.quorumlb.storm.history.Connection;
+import io.quorumlb.storm.history.Connection.Outcome;
+import io.quorumlb.storm.history.Connection.Transport;
+import io.quorumlb.storm.history.Disruption.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The documented reasons for which one listener's packets may be lost: docs/operations/failures.md. */
+final class OutageCauses {
+    /** How long before a fault a response proves that the host still got new connections. */
+    private static final long RECENT_RESPONSE = 5 * SECOND;
+
+    private final Run run;
+    private final Service service;
+    private final MemberFaults members;
+    private final TrafficPaths paths;
+    private final List<Cause> forNew = new ArrayList<>();
+    private final List<Cause> forEstablished = new ArrayList<>();
+
+    OutageCauses(Service service, MemberFaults members, TrafficPaths paths, Run run) {
+        this.run = run;
+        this.service = service;
+        this.members = members;
+        this.paths = paths;
+        members.all().forEach(this::addMemberFault);
+        List<Span> noNodeLeft = run.nodes.noNodeLeft();
+        run.nodes.all().forEach(impairment -> addNodeFault(impairment, noNodeLeft));
+        for (Span span : noNodeLeft) {
+            // A node's report does not show when the router has its routes again.
+            addForAll(new Cause(
+                    "no node left",
+                    span.widen(0, Bounds.LEAVING),
+                    "",
+                    new Step(span.from(), "every node is out of traffic")));
+        }
+        for (Span change : service.listenerChanges()) {
+            run.nodes
+                    .lag(change, Bounds.TRACKING + Bounds.INSTALL, run.nodes.commitStalls())
+                    .forEach(span -> forNew.add(
+                            new Cause("listener changed", span, "", new Step(change.to(), "the listener is changed"))));
+        }
+    }
+
+    private void addForAll(Cause cause) {
+        forNew.add(cause);
+        forEstablished.add(cause);
+    }
+
+    private void addMemberFault(Fault fault) {
+        Episode episode = fault.episode();
+        Span injection = new Span(episode.begin(), episode.active());
+        List<Span> unserved = List.of(fault.down());
+        List<Span> undetected = unserved;
+        List<Span> onsets = fault.kind() == Kind.CHANGE_MAC
+                ? List.of(injection, new Span(episode.healing(), episode.healed()))
+                : List.of(injection);
+        if (fault.kind() == Kind.CHANGE_MAC && !fault.routed()) {
+            unserved = onsets.stream()
+                    .flatMap(change -> run.nodes.lag(change, Bounds.NEIGHBOUR, List.of()).stream())
+                    .toList();
+            undetected = unserved;
+        } else if (fault.kind() != Kind.FLAP_MEMBER && !members.isUndetectable(fault)) {
+            // A voter whose observation is late disputes the verdict, for one probe.
+            long detection = service.longest(injection, Bounds::detection)
+                    + (run.nodes.all().stream()
+                                    .anyMatch(node -> node.span().overlaps(injection.widen(0, Bounds.SETTLING)))
+                            ? service.longest(injection, Bounds::probe)
+                            : 0);
+            undetected = onsets.stream()
+                    .flatMap(onset -> run.nodes.lag(onset, detection, run.nodes.verdictStalls()).stream())
+                    .map(fault.down()::intersect)
+                    .toList();
+        }
+        unserved.forEach(span -> forEstablished.add(new Cause("member fault", span, fault.host(), episode.began())));
+        undetected.stream()
+                .filter(span -> !span.isEmpty() && getsNewConnections(fault.host(), span))
+                .forEach(span -> forNew.add(new Cause("member fault", span, fault.host(), episode.began())));
+    }
+
+    /** A guard may keep a drained member in traffic, so its responses count as well as the configuration. */
+    private boolean getsNewConnections(String host, Span time) {
+        Span recent = time.widen(RECENT_RESPONSE, 0);
+        return service.during(time.widen(Bounds.UDP_LEARNING, 0)).stream().anyMatch(settings -> settings.accepts(host))
+                || service.connections.stream()
+                        .anyMatch(connection -> recent.contains(connection.at())
+                                && connection.member().equals(host));
+    }
+
+    private void addNodeFault(Impairment impairment, List<Span> noNodeLeft) {
+        Episode episode = impairment.episode();
+        Span injection = new Span(episode.begin(), episode.active());
+        if (!NodeFaults.SWITCH_LOST.contains(episode.kind()) && episode.kind() != Kind.PARTITION_CLIENT) {
+            return;
+        }
+        // Replies of direct pools bypass the nodes, so over BGP only the router has to react.
+        boolean routerOnly = !paths.isOwned(injection)
+                && service.during(injection).stream()
+                        .allMatch(settings -> settings.hasMode(Forwarding.FORWARDING_DIRECT));
+        List<Span> stalls = new ArrayList<>(routerOnly ? List.of() : run.nodes.commitStalls());
+        stalls.addAll(noNodeLeft);
+        long reaction = routerOnly ? Bounds.ROUTE_WITHDRAWAL : Bounds.FAILOVER;
+        boolean emptied = episode.kind() == Kind.RESTART_OVS || episode.kind() == Kind.WIPE_FLOWS;
+        if (emptied || (episode.kind() == Kind.PARTITION_CLIENT && !routerOnly)) {
+            // The node itself has to notice these, and to report them to the leader.
+            reaction += emptied ? Bounds.FILLING : Bounds.LEAVING;
+            run.nodes.all().stream()
+                    .filter(other -> other.node().equals(impairment.node()))
+                    .map(Impairment::stale)
+                    .forEach(stalls::add);
+        }
+        Span failover = new Span(episode.begin(), NodeFaults.deadline(episode.active(), reaction, stalls));
+        // A switch that returns with its old addresses drops unknown connections until it has filled its table.
+        long end = NodeFaults.SWITCH_LOST.contains(episode.kind()) && failover.to() >= episode.healing()
+                ? Math.max(
+                        failover.to(), NodeFaults.deadline(episode.healed(), Bounds.FILLING + Bounds.FAILOVER, stalls))
+                : failover.to();
+        Span span = new Span(failover.from(), end)
+                .intersect(impairment.span().widen(0, Bounds.FAILOVER + Bounds.TOLERANCE));
+        var cause = new Cause("node fault", span, "", episode.began());
+        if (paths.carriesNew(impairment.node(), span)) {
+            forNew.add(cause);
+        }
+        if (paths.carriesEstablished(impairment.node(), span)) {
+            forEstablished.add(cause);
+        }
+    }
+
+    /** Returns the name of a cause that allows a loss; empty if there is none. */
+    Optional<String> find(Loss loss) {
+        Connection connection = loss.connection();
+        // The handshake may have succeeded, and the request been lost.
+        Span start = new Span(
+                loss.span().from(),
+                loss.isNew() && loss.failed()
+                        ? connection.lastRequest()
+                        : loss.span().from());
+        List<Cause> causes = candidates(loss).toList();
+        Optional<Cause> cause = causes.stream()
+                .filter(it -> it.span().overlaps(start.widen(0, SECOND / 10)))
+                .findFirst();
+        if (cause.isPresent() && (loss.isNew() || lastsLongEnough(loss, causes))) {
+            return cause.map(Cause::name);
+        }
+        List<Settings> settings = service.during(start);
+        if (settings.stream().anyMatch(it -> !it.isServed())) {
+            return Optional.of("listener absent or disabled");
+        }
+        boolean followsSlots = loss.isNew()
+                || connection.transport() == Transport.UDP
+                || start.overlapsAny(members.ineligible(connection.member()));
+        if ((followsSlots || withdraws(settings)) && members.mayBeEmpty(start.from())) {
+            return Optional.of("no healthy member");
+        }
+        if (loss.isNew()
+                && settings.stream()
+                        .flatMap(it -> it.listener().stream())
+                        .anyMatch(it -> it.getMaxNewConnectionsPerSecond() > 0)) {
+            return Optional.of("connection rate limit");
+        }
+        return Optional.empty();
+    }
+
+    private static boolean withdraws(List<Settings> settings) {
+        return settings.stream()
+                .flatMap(it -> it.listener().stream())
+                .anyMatch(it -> it.getWhenEmpty() == EmptyPolicy.EMPTY_POLICY_WITHDRAW);
+    }
+
+    /** New connections sample the path several times a second, but a stalled one is the only witness of its own. */
+    private static boolean lastsLongEnough(Loss loss, List<Cause> causes) {
+        // Between two causes, the path may have worked while the client was not sending.
+        long covered = loss.span().from();
+        for (Span span : Span.union(causes.stream().map(Cause::span))) {
+            long backoff = loss.connection().transport() == Transport.TCP
+                    ? covered - loss.span().from()
+                    : 0;
+            if (span.from() <= covered + backoff + SECOND) {
+                covered = Math.max(covered, span.to());
+            }
+        }
+        return covered >= loss.lastedUntil();
+    }
+
+    /** Returns the causes that could apply to a loss at some time. */
+    Stream<Cause> candidates(Loss loss) {
+        if (loss.isNew()) {
+            return forNew.stream();
+        }
+        Stream<Cause> own = forEstablished.stream()
+                .filter(cause -> cause.concerns(loss.connection().member()));
+        // A UDP flow that has lost its member is new again.
+        Connection connection = loss.connection();
+        boolean moved = connection.transport() == Transport.UDP
+                && connection.outcome() != Outcome.OK
+                && loss.span().from() >= connection.lastRequest();
+        return moved ? Stream.concat(own, forNew.stream()) : own;
+    }
+}

@@ -1,0 +1,63 @@
+package io.quorumlb.storm.check;
+
+import static io.quorumlb.storm.check.Span.SECOND;
+
+import io.quorumlb.storm.history.History;
+import io.quorumlb.storm.history.HostLoad;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The times at which the host was too busy for the product's timers, or at which nothing shows that it was not. */
+final class Overload {
+    /** With heartbeats every 500 ms, a node counts as silent after 600 ms, and a datapath probe fails after 300 ms. */
+    private static final long LAG = 200_000;
+
+    /** The scheduler favours a thread that mostly sleeps, so under high pressure a busy one waits far longer. */
+    private static final long LAG_UNDER_PRESSURE = 50_000;
+
+    private static final double PRESSURE_PERCENT = 90;
+
+    /** A needless failover or health change has effects for so long. */
+    private static final long AFTERMATH = 5 * SECOND;
+
+    private static final long UNSAMPLED_MAX = 2 * SECOND;
+    private static final int SPOILED_PERCENT = 10;
+
+    private final List<Span> spans;
+    private final long duration;
+
+    Overload(History history) {
+        List<HostLoad> samples = history.all(HostLoad.class);
+        duration = history.duration();
+        Stream<Span> unsampled = new Span(0, duration)
+                .without(samples.stream().map(Overload::span)).stream().filter(gap -> gap.length() > UNSAMPLED_MAX);
+        spans = Span.union(Stream.concat(
+                unsampled, samples.stream().filter(Overload::isOverloaded).map(Overload::span)));
+    }
+
+    private static Span span(HostLoad sample) {
+        return new Span(sample.at(), sample.end());
+    }
+
+    private static boolean isOverloaded(HostLoad sample) {
+        return sample.maxLag() >= (sample.cpuPressure().orElse(0) >= PRESSURE_PERCENT ? LAG_UNDER_PRESSURE : LAG);
+    }
+
+    List<Span> spans() {
+        return spans;
+    }
+
+    boolean affects(Span time) {
+        return spans.stream().anyMatch(time.widen(AFTERMATH, 0)::overlaps);
+    }
+
+    /** Returns a message if so much of the run was overloaded that it did not test the time bounds. */
+    Optional<String> spoiledRun() {
+        long total = spans.stream().mapToLong(Span::length).sum();
+        return total * 100 > duration * SPOILED_PERCENT
+                ? Optional.of("the host was overloaded or unobserved for %s of %s, more than %d %%"
+                        .formatted(Span.seconds(total), Span.seconds(duration), SPOILED_PERCENT))
+                : Optional.empty();
+    }
+}

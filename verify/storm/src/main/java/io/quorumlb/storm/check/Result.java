@@ -1,0 +1,29 @@
+package io.quorumlb.storm.check;
+
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * The outcome of checking one history.
+ *
+ * @param violations the findings that overload cannot explain, shortest story first
+ * @param doubtful the timing-dependent findings at times of overload
+ * @param gaps the reasons why the history cannot show that the run was valid
+ * @param overload the times at which the host was overloaded
+ * @param writes the number of distinct writes
+ * @param explained the numbers of broken connections and failed or delayed requests, by their allowed cause
+ */
+public record Result(
+        List<Finding> violations,
+        List<Finding> doubtful,
+        List<String> gaps,
+        List<Span> overload,
+        int writes,
+        SortedMap<String, Long> explained) {
+    public Verdict verdict() {
+        if (!violations.isEmpty()) {
+            return Verdict.INVALID;
+        }
+        return doubtful.isEmpty() && gaps.isEmpty() ? Verdict.VALID : Verdict.INCONCLUSIVE;
+    }
+}

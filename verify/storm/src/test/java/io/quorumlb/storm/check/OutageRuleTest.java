@@ -1,0 +1,242 @@
+package io.quorumlb.storm.check;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorumlb.proto.v1.Forwarding;
+import io.quorumlb.proto.v1.HeldAs;
+import io.quorumlb.storm.check.Finding.Step;
+import io.quorumlb.storm.history.Connection.Outcome;
+import io.quorumlb.storm.history.Disruption.Kind;
+import io.quorumlb.storm.history.History;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class OutageRuleTest {
+    private final Scenario scenario = new Scenario();
+
+    private static void assertAllowed(String cause, Scenario scenario) {
+        Edits.assertAllowed(Rule.OUTAGES, cause, scenario.history());
+    }
+
+    private static Finding assertForbidden(Scenario scenario) {
+        return Edits.assertViolates(Rule.OUTAGES, "outage without an allowed cause", scenario.history());
+    }
+
+    /** Asserts that new connections may fail from 30 s until one time, but not until another. */
+    private static void assertBound(String cause, double allowed, double forbidden, Supplier<Scenario> scenario) {
+        assertAllowed(cause, scenario.get().failing(30, allowed, Outcome.TIMEOUT));
+        assertForbidden(scenario.get().failing(30, forbidden, Outcome.TIMEOUT));
+    }
+
+    @Test
+    void deadMemberLeavesWithinItsDetectionTime() {
+        assertBound("member fault", 34, 34.6, () -> new Scenario().fault(Kind.KILL_MEMBER, 30, 60, "be1"));
+    }
+
+    @Test
+    void storyShowsTheBoundThatWasExceeded() {
+        Finding finding =
+                assertForbidden(scenario.fault(Kind.KILL_MEMBER, 30, 60, "be1").failing(30, 36, Outcome.REFUSED));
+        assertEquals(
+                List.of(
+                        new Step(30_000_000, "kill-member be1 begins"),
+                        new Step(34_200_000, "the time allowed for 'member fault' ends"),
+                        new Step(
+                                34_400_000,
+                                "short TCP connection to web sends a request and ends as REFUSED after 0.001 s"),
+                        new Step(
+                                36_000_000,
+                                "short TCP connection to web sends a request and ends as REFUSED after 0.001 s")),
+                finding.story());
+    }
+
+    @Test
+    void nodesFollowAMacAddressWithinTwoSecondsButARouterNeedNot() {
+        assertBound("member fault", 33, 33.4, () -> new Scenario().fault(Kind.CHANGE_MAC, 30, 60, "be1"));
+        assertForbidden(new Scenario().fault(Kind.CHANGE_MAC, 30, 60, "be1").stalled("be1", 31, 50));
+        assertAllowed(
+                "member fault",
+                new Scenario().fault(Kind.CHANGE_MAC, 30, 60, "be2").stalled("be2", 31, 50));
+    }
+
+    @Test
+    void operationDelaysAFailoverOnlyByAnElectionThatTheNodesReport() {
+        History history = scenario.fault(Kind.ADD_NODE, 20, 50, "n3")
+                .fault(Kind.KILL_MEMBER, 30, 60, "be1")
+                .failing(30, 38, Outcome.REFUSED)
+                .history();
+        Edits.assertViolates(Rule.OUTAGES, "", history);
+        Edits.assertAllowed(
+                Rule.OUTAGES,
+                "member fault",
+                Edits.clusters(
+                        history,
+                        32,
+                        120,
+                        status -> status.getNodesBuilderList()
+                                .forEach(node -> node.getReportBuilder().setTerm(2))));
+    }
+
+    @Test
+    void detectionTimeFollowsTheMonitor() {
+        assertBound(
+                "member fault",
+                38,
+                39,
+                () -> new Scenario(
+                                120,
+                                pool -> pool.setMonitor(
+                                        pool.getMonitor().toBuilder().setIntervalMillis(5_000)))
+                        .fault(Kind.KILL_MEMBER, 30, 60, "be1"));
+    }
+
+    @Test
+    void memberThatTheChecksCannotRemoveFailsForTheWholeFault() {
+        assertBound(
+                "member fault",
+                60,
+                64,
+                () -> new Scenario().hold(20, "be1", HeldAs.HELD_AS_UP).fault(Kind.KILL_MEMBER, 30, 60, "be1"));
+    }
+
+    @Test
+    void faultOfADrainedMemberOrOfAnotherHostIsNoCause() {
+        assertForbidden(new Scenario()
+                .serving(1)
+                .drain(5, "be2")
+                .fault(Kind.KILL_MEMBER, 30, 60, "be2")
+                .failing(30, 31, Outcome.REFUSED));
+        assertForbidden(scenario.fault(Kind.KILL_MEMBER, 30, 60, "be4").failing(30, 31, Outcome.REFUSED));
+    }
+
+    @Test
+    void withoutQuorumADeadMemberStaysUntilTheQuorumIsBack() {
+        assertBound(
+                "member fault",
+                55,
+                62,
+                () -> new Scenario()
+                        .fault(Kind.PAUSE_NODE, 10, 50, "n2")
+                        .fault(Kind.PAUSE_NODE, 25, 70, "n3")
+                        .fault(Kind.KILL_MEMBER, 30, 65, "be1"));
+    }
+
+    @Test
+    void partitionedNodeKeepsADeadMemberButAPausedOneSendsItNothing() {
+        assertBound(
+                "member fault",
+                50,
+                53,
+                () -> new Scenario().fault(Kind.PARTITION_LOG, 20, 50, "n3").fault(Kind.KILL_MEMBER, 30, 60, "be1"));
+        assertForbidden(scenario.fault(Kind.PAUSE_NODE, 20, 50, "n3")
+                .fault(Kind.KILL_MEMBER, 30, 60, "be1")
+                .failing(40, 41, Outcome.REFUSED));
+    }
+
+    @Test
+    void deadNodeFailsOverWithinItsBoundAndALeaderOneElectionLater() {
+        assertBound("node fault", 32.6, 33, () -> new Scenario().fault(Kind.UNPLUG_NODE, 30, 60, "n2"));
+        assertBound("node fault", 33.6, 34, () -> new Scenario().fault(Kind.UNPLUG_NODE, 30, 60, "n1"));
+    }
+
+    @Test
+    void directPoolOverBgpWaitsOnlyForTheRouter() {
+        assertBound(
+                "node fault",
+                31.6,
+                32,
+                () -> new Scenario(120, pool -> pool.setForwarding(Forwarding.FORWARDING_DIRECT))
+                        .fault(Kind.UNPLUG_NODE, 30, 60, "n1"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FORWARDING_DIRECT", "FORWARDING_SOURCE_NAT"})
+    void ownedVipDependsOnlyOnItsOwner(Forwarding mode) {
+        Function<String, Scenario> owned = owner -> new Scenario(120, pool -> pool.setForwarding(mode))
+                .ownedBy(owner)
+                .fault(Kind.PAUSE_NODE, 30, 60, "n2")
+                .failing(30, 31, Outcome.TIMEOUT);
+        assertAllowed("node fault", owned.apply("n2"));
+        assertForbidden(owned.apply("n3"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            names = {
+                "KILL_CONTROLLER",
+                "PARTITION_CONTROL",
+                "PARTITION_LOG",
+                "CUT_GOSSIP",
+                "BLIND_OBSERVER",
+                "FILL_DISK",
+                "SLOW_DISK",
+                "SLOW_NODE_LINK",
+                "CLOCK_STEP",
+                "BGP_LOSS",
+                "MAINTENANCE",
+                "TRANSFER_LEADERSHIP"
+            })
+    void controlPlaneFaultCausesNoOutage(Kind kind) {
+        assertForbidden(scenario.fault(kind, 30, 60, "n1").failing(30.5, 30.5, Outcome.TIMEOUT));
+    }
+
+    @Test
+    void serviceIsDownWhileNoNodeHasARoute() {
+        assertBound("no node left", 62, 68, () -> new Scenario().fault(Kind.BGP_LOSS, 30, 60, "n1", "n2", "n3"));
+    }
+
+    @Test
+    void serviceIsDownUntilItsFirstMemberIsBack() {
+        assertBound(
+                "no healthy member",
+                58,
+                60,
+                () -> new Scenario()
+                        .drain(5, "be3")
+                        .fault(Kind.KILL_MEMBER, 30, 50, "be1")
+                        .fault(Kind.KILL_MEMBER, 30, 90, "be2"));
+    }
+
+    @Test
+    void emptyPoolStallsTheConnectionsOfFailedMembersButNotOfDrainedOnes() {
+        assertAllowed(
+                "no healthy member",
+                new Scenario()
+                        .fault(Kind.BLIND_OBSERVER, 30, 40, "n1", "n2", "n3")
+                        .stalled("be1", 33, 45));
+        assertForbidden(
+                scenario.drain(20, "be1").drain(21, "be2").drain(22, "be3").stalled("be1", 33, 45));
+    }
+
+    @Test
+    void moveOfAVipMayResetAHandshakeButLosesNoPackets() {
+        Supplier<Scenario> moved = () -> new Scenario(120, pool -> pool.setForwarding(Forwarding.FORWARDING_SOURCE_NAT))
+                .ownedBy("n1")
+                .commit(30, "vip { address: '10.99.0.10' owner: 'n2' }");
+        assertAllowed("handshake in flight", moved.get().failing(30.2, 30.2, Outcome.RESET));
+        assertForbidden(moved.get().failing(30.2, 30.2, Outcome.TIMEOUT));
+        assertForbidden(moved.get().failing(35, 35, Outcome.RESET));
+    }
+
+    @Test
+    void stallMayLastTwiceAsLongAsItsCauseAndOnlyOnItsMember() {
+        assertAllowed(
+                "node fault",
+                new Scenario().fault(Kind.UNPLUG_NODE, 30, 60, "n2").stalled("be1", 30, 36));
+        assertForbidden(new Scenario().fault(Kind.UNPLUG_NODE, 30, 60, "n2").stalled("be1", 30, 43));
+        assertAllowed(
+                "member fault",
+                new Scenario().fault(Kind.PAUSE_MEMBER, 30, 60, "be1").stalled("be1", 31, 60));
+        assertForbidden(new Scenario().fault(Kind.PAUSE_MEMBER, 30, 60, "be1").stalled("be2", 31, 35));
+    }
+
+    @Test
+    void twoLostPacketsAreNoOutageButThreeAre() {
+        assertAllowed("isolated packet loss", scenario.stalled("be1", 30, 31.1).stalled("be2", 30.5, 31.6));
+        assertForbidden(scenario.stalled("be3", 31, 32.1));
+    }
+}

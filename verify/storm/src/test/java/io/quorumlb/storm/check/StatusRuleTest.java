@@ -1,0 +1,82 @@
+package io.quorumlb.storm.check;
+
+import static io.quorumlb.storm.check.Edits.assertValid;
+import static io.quorumlb.storm.check.Edits.assertViolates;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorumlb.proto.v1.EmptyPolicy;
+import io.quorumlb.proto.v1.HeldAs;
+import io.quorumlb.proto.v1.ServiceState;
+import io.quorumlb.storm.history.Connection;
+import io.quorumlb.storm.history.Connection.Outcome;
+import io.quorumlb.storm.history.Disruption.Kind;
+import io.quorumlb.storm.history.History;
+import org.junit.jupiter.api.Test;
+
+class StatusRuleTest {
+    private static History state(History history, double from, double to, ServiceState state) {
+        return Edits.services(
+                history,
+                from,
+                to,
+                service -> service.setState(state).setServing(state == ServiceState.SERVICE_STATE_DOWN ? 0 : 3));
+    }
+
+    @Test
+    void serviceThatKeepsFailingIsNotReportedAsServing() {
+        History history = new Scenario()
+                .fault(Kind.PARTITION_LOG, 20, 60, "n3")
+                .fault(Kind.KILL_MEMBER, 30, 50, "be1")
+                .failing(30, 50, Outcome.REFUSED)
+                .history();
+        assertEquals(
+                4,
+                assertViolates(Rule.STATUS, "serving while connections kept failing", history)
+                        .story()
+                        .size());
+        assertValid(state(history, 35, 50, ServiceState.SERVICE_STATE_DEGRADED));
+    }
+
+    @Test
+    void statusNeedNotShowAFailureThatAnOperatorHides() {
+        assertValid(new Scenario()
+                .hold(20, "be1", HeldAs.HELD_AS_UP)
+                .fault(Kind.KILL_MEMBER, 30, 50, "be1")
+                .failing(30, 50, Outcome.REFUSED)
+                .history());
+    }
+
+    @Test
+    void serviceThatServesEveryoneIsNotReportedAsDownForLong() {
+        History history = new Scenario().history();
+        assertValid(state(history, 30, 36, ServiceState.SERVICE_STATE_DOWN));
+        assertViolates(
+                Rule.STATUS,
+                "down while every connection was served",
+                state(history, 30, 45, ServiceState.SERVICE_STATE_DOWN));
+    }
+
+    @Test
+    void nodeMayReportDownWhileItCannotSeeASwitchThatForwardsOrWhileFailingOpen() {
+        assertValid(state(
+                new Scenario().fault(Kind.PARTITION_CONTROL, 29, 46, "n1").history(),
+                30,
+                45,
+                ServiceState.SERVICE_STATE_DOWN));
+        History open = new Scenario()
+                .changeListener(5, listener -> listener.setWhenEmpty(EmptyPolicy.EMPTY_POLICY_FAIL_OPEN))
+                .history();
+        assertValid(state(open, 30, 45, ServiceState.SERVICE_STATE_DOWN));
+    }
+
+    @Test
+    void noMoreMembersAnswerThanAreReportedToServe() {
+        History history = Edits.services(new Scenario().history(), 30, 45, service -> service.setServing(2));
+        assertViolates(Rule.STATUS, "3 members of web answered new connections, but 2", history);
+        assertValid(Edits.remove(
+                history,
+                event -> event instanceof Connection connection
+                        && connection.member().equals("be3")
+                        && Edits.isWithin(event, 30, 45)));
+    }
+}
