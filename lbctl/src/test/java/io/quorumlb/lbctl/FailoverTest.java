@@ -1,12 +1,12 @@
 package io.quorumlb.lbctl;
 
-import io.quorumlb.proto.v1.LinearizableReadResponse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.grpc.Status;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.DrainMemberResponse;
+import io.quorumlb.proto.v1.LinearizableReadResponse;
 import io.quorumlb.proto.v1.WaitForGenerationResponse;
 import java.io.IOException;
 import java.net.InetAddress;
