@@ -1,5 +1,7 @@
 package io.quorumlb.net;
 
+import java.util.Optional;
+
 /** An IPv4 or IPv6 address with one canonical text form. Ordered by address family, then by value. */
 public sealed interface IpAddress extends Comparable<IpAddress> permits Ipv4Address, Ipv6Address {
     /**
@@ -15,7 +17,7 @@ public sealed interface IpAddress extends Comparable<IpAddress> permits Ipv4Addr
      * Returns the address with these bytes.
      *
      * @param bytes in network order, 4 or 16
-     * @throws IllegalArgumentException for any other length
+     * @throws IllegalArgumentException for any other length, or an IPv4-mapped address
      */
     static IpAddress ofBytes(byte[] bytes) {
         return switch (bytes.length) {
@@ -23,6 +25,18 @@ public sealed interface IpAddress extends Comparable<IpAddress> permits Ipv4Addr
             case 2 * Long.BYTES -> new Ipv6Address(number(bytes, 0, Long.BYTES), number(bytes, Long.BYTES, Long.BYTES));
             default -> throw new IllegalArgumentException("an address has 4 or 16 bytes, not " + bytes.length);
         };
+    }
+
+    /**
+     * Returns the address in a packet or a kernel message; empty if the length is wrong or the address is IPv4-mapped,
+     * which anyone can forge.
+     */
+    static Optional<IpAddress> tryOfBytes(byte[] bytes) {
+        try {
+            return Optional.of(ofBytes(bytes));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
     }
 
     private static long number(byte[] bytes, int from, int length) {

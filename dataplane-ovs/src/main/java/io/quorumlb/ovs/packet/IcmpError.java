@@ -46,8 +46,9 @@ public final class IcmpError {
         return ReceivedPacket.parse(frame)
                 .filter(packet -> packet.end() <= frame.length && isError(packet))
                 .flatMap(packet -> parseQuoted(packet, frame))
-                .filter(error ->
-                        Arrays.equals(error.quotedSource(), error.packet.destination()) && error.hasValidChecksum());
+                .filter(error -> Arrays.equals(error.quotedSource(), error.packet.destination())
+                        && IpAddress.tryOfBytes(error.quotedDestination()).isPresent()
+                        && error.hasValidChecksum());
     }
 
     private static boolean isError(ReceivedPacket packet) {
@@ -104,6 +105,11 @@ public final class IcmpError {
         return Arrays.copyOfRange(frame, at, at + packet.source().length);
     }
 
+    private byte[] quotedDestination() {
+        int at = sourceAt() + packet.source().length;
+        return Arrays.copyOfRange(frame, at, at + packet.source().length);
+    }
+
     private int sourceAt() {
         return quotedAt + (packet.family() == IpFamily.IPV4 ? 12 : 8);
     }
@@ -125,8 +131,7 @@ public final class IcmpError {
 
     /** Returns the destination address of the quoted packet. */
     public IpAddress receiver() {
-        int at = sourceAt() + packet.source().length;
-        return IpAddress.ofBytes(Arrays.copyOfRange(frame, at, at + packet.source().length));
+        return IpAddress.ofBytes(quotedDestination());
     }
 
     /** Returns the source port of the quoted packet; meaningless for a protocol without ports. */

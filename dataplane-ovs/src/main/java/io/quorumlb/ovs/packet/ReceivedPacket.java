@@ -112,12 +112,14 @@ final class ReceivedPacket {
                     ? first != 0 && first != LOOPBACK_IPV4
                     : ProbeNetwork.host(IpFamily.IPV4).contains(IpAddress.ofBytes(address));
         }
-        // Also exclude the unspecified and the loopback address.
+        // Also exclude the unspecified and the loopback address, and IPv4-mapped addresses (RFC 4942, 2.2).
         boolean high = false;
         for (int at = 0; at < address.length - 1; at++) {
             high |= address[at] != 0;
         }
-        return first != MULTICAST_IPV6 && (high || Byte.toUnsignedInt(address[address.length - 1]) > 1);
+        return first != MULTICAST_IPV6
+                && (high || Byte.toUnsignedInt(address[address.length - 1]) > 1)
+                && IpAddress.tryOfBytes(address).isPresent();
     }
 
     IpFamily family() {

@@ -4,6 +4,7 @@ import static io.quorumlb.ovs.packet.Frames.assertChecksums;
 import static io.quorumlb.ovs.packet.Frames.bytes;
 import static io.quorumlb.ovs.packet.Frames.hex;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.IpAddress;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -206,5 +208,19 @@ class IcmpErrorTest {
         }
         frame[at] = 1;
         assertTrue(told(network, frame).isEmpty());
+    }
+
+    /** Reading such an address threw an exception, which closed the OpenFlow connection. */
+    @Test
+    void errorWithAnIpv4MappedAddressIsIgnored() {
+        Network network = Network.of(IpFamily.IPV6);
+        String mapped = "00000000000000000000ffff0a320001";
+        Function<Network, Boolean> parsed =
+                from -> IcmpError.parse(bytes(from.frame(from.error(from.vip(), from.sent(from.vip(), TCP, 80)))))
+                        .isPresent();
+
+        assertTrue(parsed.apply(network));
+        assertFalse(parsed.apply(network.from(mapped, network.client())));
+        assertFalse(parsed.apply(network.from(network.router(), mapped)));
     }
 }
