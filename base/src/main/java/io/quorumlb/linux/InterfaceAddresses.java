@@ -75,17 +75,19 @@ public final class InterfaceAddresses {
                 .toList();
     }
 
-    private static Optional<Entry> entry(MemorySegment message) {
+    /** Parses a message; empty if it is malformed, or for an IPv4-mapped address, which Linux allows. */
+    static Optional<Entry> entry(MemorySegment message) {
         var attributes = NetlinkAttributes.of(message, IFADDRMSG_BYTES);
         return attributes
                 .find(IFA_LOCAL)
                 .or(() -> attributes.find(IFA_ADDRESS))
-                .filter(bytes -> bytes.byteSize() == 4 || bytes.byteSize() == 16)
-                .map(bytes -> new Entry(
+                .flatMap(bytes -> IpAddress.tryOfBytes(bytes.toArray(JAVA_BYTE)))
+                .map(address -> new Entry(
                         message.get(JAVA_INT_UNALIGNED, Netlink.HEADER_BYTES + 4L),
-                        IpAddress.ofBytes(bytes.toArray(JAVA_BYTE)),
+                        address,
                         Byte.toUnsignedInt(message.get(JAVA_BYTE, Netlink.HEADER_BYTES + 1L)),
-                        attributes.number(IFA_RT_PRIORITY)));
+                        attributes.number(IFA_RT_PRIORITY)))
+                .filter(entry -> entry.length() <= Byte.SIZE * entry.address().bytes().length);
     }
 
     /**

@@ -103,7 +103,7 @@ public final class KernelConntrack {
         return Sysctls.read(ConntrackSysctl.ROOT, "net.netfilter.nf_conntrack_max");
     }
 
-    private static boolean isLast(MemorySegment message) throws LinuxException {
+    static boolean isLast(MemorySegment message) throws LinuxException {
         int type = message.get(JAVA_SHORT_UNALIGNED, 4);
         if (type != Netlink.NLMSG_DONE && type != Netlink.NLMSG_ERROR) {
             return false;
@@ -115,7 +115,7 @@ public final class KernelConntrack {
         return true;
     }
 
-    private static Optional<Entry> parse(MemorySegment message, int zone) {
+    static Optional<Entry> parse(MemorySegment message, int zone) {
         var entry = NetlinkAttributes.of(message, Netlink.NFGENMSG_BYTES);
         if (number(entry, CTA_ZONE) != zone || (number(entry, CTA_STATUS) & IPS_NAT_MASK) != 0) {
             return Optional.empty();
@@ -129,21 +129,27 @@ public final class KernelConntrack {
         boolean ipv4 = addresses.find(CTA_IP_V4_SRC).isPresent();
         ByteBuffer label = ByteBuffer.wrap(Arrays.copyOf(entry.bytes(CTA_LABELS), 2 * Long.BYTES))
                 .order(ByteOrder.nativeOrder());
-        try {
-            return Optional.of(new Entry(
-                    protocol == Protocol.TCP.number() ? Protocol.TCP : Protocol.UDP,
-                    IpAddress.ofBytes(addresses.bytes(ipv4 ? CTA_IP_V4_SRC : CTA_IP_V6_SRC)),
-                    number(transport, CTA_PROTO_SRC_PORT),
-                    IpAddress.ofBytes(addresses.bytes(ipv4 ? CTA_IP_V4_DST : CTA_IP_V6_DST)),
-                    number(transport, CTA_PROTO_DST_PORT),
-                    number(entry, CTA_MARK),
-                    label.getLong(Long.BYTES),
-                    label.getLong(0),
-                    number(entry, CTA_TIMEOUT)));
-        } catch (IllegalArgumentException _) {
-            // A forged IPv4-mapped source address must not make the whole zone unreadable.
+        Optional<IpAddress> source = IpAddress.tryOfBytes(addresses.bytes(ipv4 ? CTA_IP_V4_SRC : CTA_IP_V6_SRC));
+        Optional<IpAddress> destination = IpAddress.tryOfBytes(addresses.bytes(ipv4 ? CTA_IP_V4_DST : CTA_IP_V6_DST));
+        int sourcePort = number(transport, CTA_PROTO_SRC_PORT);
+        int destinationPort = number(transport, CTA_PROTO_DST_PORT);
+        // One entry, such as that of a forged IPv4-mapped source address, must not make the whole zone unreadable.
+        if (source.isEmpty()
+                || destination.isEmpty()
+                || source.get().family() != destination.get().family()
+                || (sourcePort | destinationPort) >>> Short.SIZE != 0) {
             return Optional.empty();
         }
+        return Optional.of(new Entry(
+                protocol == Protocol.TCP.number() ? Protocol.TCP : Protocol.UDP,
+                source.get(),
+                sourcePort,
+                destination.get(),
+                destinationPort,
+                number(entry, CTA_MARK),
+                label.getLong(Long.BYTES),
+                label.getLong(0),
+                number(entry, CTA_TIMEOUT)));
     }
 
     /** Returns an attribute in network byte order; 0 if it is absent. */

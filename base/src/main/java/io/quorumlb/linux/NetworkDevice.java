@@ -6,6 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
 import io.quorumlb.net.MacAddress;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -74,16 +75,21 @@ record NetworkDevice(
 
     private static Optional<NetworkDevice> query(NetlinkBatch request) throws LinuxException {
         try {
-            return NetlinkDump.read("reading an interface", request).stream()
-                    .filter(message -> message.byteSize() >= Netlink.HEADER_BYTES + IFINFOMSG_BYTES)
-                    .findFirst()
-                    .map(NetworkDevice::parse);
+            return first(NetlinkDump.read("reading an interface", request));
         } catch (LinuxException e) {
             if (e.noInterface()) {
                 return Optional.empty();
             }
             throw e;
         }
+    }
+
+    /** Returns the first interface in the kernel's response. */
+    static Optional<NetworkDevice> first(List<MemorySegment> messages) {
+        return messages.stream()
+                .filter(message -> message.byteSize() >= Netlink.HEADER_BYTES + IFINFOMSG_BYTES)
+                .findFirst()
+                .map(NetworkDevice::parse);
     }
 
     private static NetworkDevice parse(MemorySegment message) {

@@ -8,6 +8,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -49,7 +50,13 @@ public final class ReceiveBuffers {
                 .number(PACKET_SHOW_INFO | PACKET_SHOW_MEMINFO)
                 .number(0)
                 .number(0);
-        return NetlinkDump.read("listing packet sockets", request, Netlink.openSocketDiagnostics()).stream()
+        return largest(NetlinkDump.read("listing packet sockets", request, Netlink.openSocketDiagnostics()), index);
+    }
+
+    /** Returns the largest buffer of an interface in the kernel's list of packet sockets. */
+    static OptionalInt largest(List<MemorySegment> sockets, int index) {
+        return sockets.stream()
+                .filter(socket -> socket.byteSize() >= Netlink.HEADER_BYTES + MESSAGE_BYTES)
                 .filter(socket -> socket.get(JAVA_SHORT_UNALIGNED, Netlink.HEADER_BYTES + PROTOCOL_OFFSET) == ETH_P_ALL)
                 .map(socket -> NetlinkAttributes.of(socket, MESSAGE_BYTES))
                 .filter(socket -> word(socket.find(PACKET_DIAG_INFO), 0) == index)
@@ -59,6 +66,7 @@ public final class ReceiveBuffers {
 
     private static int word(Optional<MemorySegment> attribute, int index) {
         return attribute
+                .filter(words -> words.byteSize() >= (index + 1L) * Integer.BYTES)
                 .map(words -> words.getAtIndex(JAVA_INT_UNALIGNED, index))
                 .orElse(0);
     }

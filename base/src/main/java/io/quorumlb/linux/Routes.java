@@ -7,10 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads the kernel's routes from /proc and adds routes through netlink. */
 public final class Routes {
@@ -27,22 +29,33 @@ public final class Routes {
     /** Flags of reject routes and local routes. */
     private static final long RTF_REJECT_LOCAL = 0x8000_0200L;
 
+    private static final Pattern BLANKS = Pattern.compile("\\s+");
+
     private Routes() {}
 
     /** Returns the routes of both address families. */
     public static List<Route> read() throws IOException {
-        List<Route> found = new ArrayList<>();
-        for (String line : lines(Path.of("/proc/net/route"))) {
-            ipv4(line.strip().split("\\s+", -1)).ifPresent(found::add);
-        }
-        for (String line : lines(Path.of("/proc/net/ipv6_route"))) {
-            ipv6(line.strip().split("\\s+", -1)).ifPresent(found::add);
-        }
-        return Collections.unmodifiableList(found);
+        return Stream.concat(
+                        parse(content(Path.of("/proc/net/route")), Routes::ipv4).stream(),
+                        parse(content(Path.of("/proc/net/ipv6_route")), Routes::ipv6).stream())
+                .toList();
     }
 
-    private static List<String> lines(Path file) throws IOException {
-        return Files.exists(file) ? Files.readAllLines(file, StandardCharsets.US_ASCII) : List.of();
+    private static byte[] content(Path file) throws IOException {
+        return Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+    }
+
+    /** Parses a table with {@link #ipv4} or {@link #ipv6}, and skips the rows that are not a {@link Route}. */
+    static List<Route> parse(byte[] table, Function<String[], Optional<Route>> format) {
+        List<Route> found = new ArrayList<>();
+        for (String row : new String(table, StandardCharsets.UTF_8).lines().toList()) {
+            try {
+                format.apply(BLANKS.split(row.strip(), -1)).ifPresent(found::add);
+            } catch (IllegalArgumentException _) {
+                // Linux allows IPv4-mapped destinations and gateways. Such a route must not hide all others.
+            }
+        }
+        return found;
     }
 
     /**

@@ -90,22 +90,32 @@ record TrafficControl(NetworkDevice device) {
         List<Chain> foreign = new ArrayList<>();
         for (Hook hook : Hook.values()) {
             NetlinkBatch request = request(RTM_GETTFILTER, NetlinkBatch.NLM_F_DUMP, 0, parent(hook), 0);
-            for (MemorySegment message : NetlinkDump.read("listing the tc filters of " + device.name(), request)) {
-                var attributes = NetlinkAttributes.of(message, TCMSG_BYTES);
-                int handle = field(message, 2);
-                int info = field(message, 4);
-                boolean u32 = attributes.text(TCA_KIND).equals("u32");
-                // The dump also lists each classifier instance and each hash table.
-                if (handle == 0 || (u32 && (handle & NODE_MASK) == 0) || attributes.number(TCA_CHAIN) != 0) {
-                    continue;
-                }
-                var chain = new Chain(hook, info >>> Short.SIZE, Short.toUnsignedInt(networkOrder((short) info)));
-                NetlinkAttributes options = attributes.nested(TCA_OPTIONS);
-                if (u32 && options.number(TCA_U32_CLASSID) == OWNER) {
-                    own.add(new Installed(parse(chain, handle, options), handle));
-                } else {
-                    foreign.add(chain);
-                }
+            Filters found = parse(hook, NetlinkDump.read("listing the tc filters of " + device.name(), request));
+            own.addAll(found.own());
+            foreign.addAll(found.foreign());
+        }
+        return new Filters(own, foreign);
+    }
+
+    /** Parses the kernel's list of the filters of one hook. */
+    static Filters parse(Hook hook, List<MemorySegment> messages) {
+        List<Installed> own = new ArrayList<>();
+        List<Chain> foreign = new ArrayList<>();
+        for (MemorySegment message : messages) {
+            var attributes = NetlinkAttributes.of(message, TCMSG_BYTES);
+            int handle = field(message, 2);
+            int info = field(message, 4);
+            boolean u32 = attributes.text(TCA_KIND).equals("u32");
+            // The dump also lists each classifier instance and each hash table.
+            if (handle == 0 || (u32 && (handle & NODE_MASK) == 0) || attributes.number(TCA_CHAIN) != 0) {
+                continue;
+            }
+            var chain = new Chain(hook, info >>> Short.SIZE, Short.toUnsignedInt(networkOrder((short) info)));
+            NetlinkAttributes options = attributes.nested(TCA_OPTIONS);
+            if (u32 && options.number(TCA_U32_CLASSID) == OWNER) {
+                own.add(new Installed(parse(chain, handle, options), handle));
+            } else {
+                foreign.add(chain);
             }
         }
         return new Filters(own, foreign);
@@ -162,6 +172,10 @@ record TrafficControl(NetworkDevice device) {
     }
 
     void add(U32Filter filter) throws LinuxException {
+        addRequest(filter).execute(describe("adding a tc filter", filter.chain()));
+    }
+
+    NetlinkBatch addRequest(U32Filter filter) {
         Chain chain = filter.chain();
         boolean root = filter.table() == 0;
         NetlinkBatch batch = create(RTM_NEWTFILTER, root ? filter.position() : 0, parent(chain.hook()), info(chain));
@@ -178,7 +192,7 @@ record TrafficControl(NetworkDevice device) {
             filter.jump().ifPresent(jump -> batch.attribute(TCA_U32_LINK, jump.table() << U32Filter.TABLE_SHIFT));
             filter.action().ifPresent(action -> batch.nested(TCA_U32_ACT, () -> addAction(batch, action)));
         });
-        batch.execute(describe("adding a tc filter", chain));
+        return batch;
     }
 
     private static byte[] selector(U32Filter filter) {

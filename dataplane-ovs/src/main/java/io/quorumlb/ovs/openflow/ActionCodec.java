@@ -183,23 +183,23 @@ final class ActionCodec {
      * @throws MalformedMessageException if a length is wrong
      */
     static List<Action> decodeAll(ByteBuf in) {
-        return decodeAll(in, false);
+        return decodeAll(in, 0);
     }
 
-    /** This program nests no clone in another action, so it does not decode one there, which bounds the recursion. */
-    private static List<Action> decodeAll(ByteBuf in, boolean nested) {
+    /** This program's deepest nesting is a ct in a clone. A clone or ct below that is not decoded, which bounds the recursion. */
+    private static List<Action> decodeAll(ByteBuf in, int depth) {
         var actions = new ArrayList<Action>();
         while (in.isReadable()) {
             ByteBuf action = Wire.sliceTlv(in, LENGTH_MIN, "action");
             int start = action.readerIndex();
             int length = action.readableBytes();
-            Optional<Action> known = decode(action, nested);
+            Optional<Action> known = decode(action, depth);
             actions.add(known.orElseGet(() -> new Action.Unrecognised(ByteBufUtil.hexDump(action, start, length))));
         }
         return actions;
     }
 
-    private static Optional<Action> decode(ByteBuf in, boolean nested) {
+    private static Optional<Action> decode(ByteBuf in, int depth) {
         int type = in.readUnsignedShort();
         in.skipBytes(2);
         return switch (type) {
@@ -209,7 +209,7 @@ final class ActionCodec {
             case OFPAT_COPY_FIELD -> decodeMove(in);
             case OFPAT_GROUP -> Optional.of(new Action.ToGroup(in.readInt()));
             case OFPAT_METER -> Optional.of(new Action.ToMeter(in.readInt()));
-            case OFPAT_EXPERIMENTER -> decodeNicira(in, nested);
+            case OFPAT_EXPERIMENTER -> decodeNicira(in, depth);
             default -> Optional.empty();
         };
     }
@@ -249,7 +249,7 @@ final class ActionCodec {
                 .map(destination -> new Action.Move(source.get(), sourceOffset, destination, destinationOffset, bits));
     }
 
-    private static Optional<Action> decodeNicira(ByteBuf in, boolean nested) {
+    private static Optional<Action> decodeNicira(ByteBuf in, int depth) {
         if (in.readInt() != Wire.NX_VENDOR_ID) {
             return Optional.empty();
         }
@@ -258,10 +258,10 @@ final class ActionCodec {
             case LearnCodec.NXAST_LEARN2 -> LearnCodec.decode(LearnCodec.NXAST_LEARN2, in);
             case NXAST_MULTIPATH -> decodeMultipath(in);
             case NXAST_RESUBMIT_TABLE -> decodeResubmit(in);
-            case NXAST_CT -> decodeConntrack(in);
+            case NXAST_CT -> depth > 1 ? Optional.empty() : decodeConntrack(in, depth);
             case NXAST_CT_CLEAR -> Optional.of(new Action.ConntrackClear());
             case NXAST_CLONE ->
-                nested ? Optional.empty() : Optional.of(new Action.Clone(decodeAll(in.skipBytes(6), true)));
+                depth > 0 ? Optional.empty() : Optional.of(new Action.Clone(decodeAll(in.skipBytes(6), 1)));
             case NXAST_STACK_PUSH -> decodeWholeField(in).map(Action.Push::new);
             case NXAST_STACK_POP -> decodeWholeField(in).map(Action.Pop::new);
             case NXAST_ENCAP -> decodeEncap(in);
@@ -284,7 +284,7 @@ final class ActionCodec {
                 : Optional.of(new Action.Encap(type == PT_NSH ? Action.Header.NSH : Action.Header.ETHERNET));
     }
 
-    private static Optional<Action> decodeConntrack(ByteBuf in) {
+    private static Optional<Action> decodeConntrack(ByteBuf in, int depth) {
         if (in.readableBytes() < 14) {
             return Optional.empty();
         }
@@ -302,7 +302,7 @@ final class ActionCodec {
             return Optional.empty();
         }
         Optional<Nat> nat = NatCodec.decodeNext(in);
-        List<Action> onCommit = decodeAll(in, true);
+        List<Action> onCommit = decodeAll(in, depth + 1);
         return commit
                         || (!force
                                 && onCommit.isEmpty()

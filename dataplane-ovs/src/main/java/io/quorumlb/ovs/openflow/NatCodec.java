@@ -98,6 +98,6 @@ final class NatCodec {
         int last = (present & NX_NAT_RANGE_PROTO_MAX) == 0 ? first : in.readUnsignedShort();
         return last < first || (first == 0 && last != 0)
                 ? Optional.empty()
-                : Optional.of(new Nat(side, Optional.of(IpAddress.ofBytes(address)), first, last));
+                : IpAddress.tryOfBytes(address).map(known -> new Nat(side, Optional.of(known), first, last));
     }
 }

@@ -55,7 +55,7 @@ final class HttpConnection implements AutoCloseable {
         this.tls = tls;
         transport =
                 endpoint.scheme() == Endpoint.Scheme.UNIX ? new UnixSocketTransport() : new TcpTransport(endpoint, tls);
-        wire = new HttpWire(transport);
+        wire = new HttpWire(transport::read);
     }
 
     SocketAddress address() {

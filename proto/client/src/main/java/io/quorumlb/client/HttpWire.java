@@ -20,13 +20,18 @@ final class HttpWire {
     /** The first byte of a TLS alert, which a TLS server sends in response to plain text. */
     private static final char TLS_ALERT = 0x15;
 
-    private final ByteTransport transport;
+    private final Source source;
     private final byte[] buffer = new byte[16 << 10];
     private int position;
     private int end;
 
-    HttpWire(ByteTransport transport) {
-        this.transport = transport;
+    /** The input, with the contract of {@link ByteTransport#read}. */
+    interface Source {
+        int read(byte[] buffer, Deadline deadline) throws IOException;
+    }
+
+    HttpWire(Source source) {
+        this.source = source;
     }
 
     /** The status line and headers of a response. */
@@ -95,17 +100,18 @@ final class HttpWire {
     }
 
     private ByteString readExactly(int length, Deadline deadline) throws IOException {
-        byte[] body = new byte[length];
+        // The buffer grows with the data, because the announced length may never arrive.
+        ByteString.Output body = ByteString.newOutput();
         for (int read = 0; read < length; ) {
             if (position == end && !fill(deadline)) {
                 throw new IOException("response body is truncated");
             }
             int part = Math.min(length - read, end - position);
-            System.arraycopy(buffer, position, body, read, part);
+            body.write(buffer, position, part);
             position += part;
             read += part;
         }
-        return ByteString.copyFrom(body);
+        return body.toByteString();
     }
 
     private ByteString readToEnd(Deadline deadline) throws IOException {
@@ -160,7 +166,7 @@ final class HttpWire {
 
     /** Refills the buffer with at least one byte. Returns false at the end of the stream. */
     private boolean fill(Deadline deadline) throws IOException {
-        int read = transport.read(buffer, deadline);
+        int read = source.read(buffer, deadline);
         position = 0;
         end = Math.max(0, read);
         return read > 0;

@@ -37,7 +37,7 @@ public final class BirdExports {
     private static final Pattern DATE_OR_TIME = Pattern.compile("[-0-9:.]+");
 
     /** A row of {@code show protocols}. A BGP protocol is up exactly while its session is Established. */
-    private record Protocol(String name, String type, boolean up, String info) {}
+    record Protocol(String name, String type, boolean up, String info) {}
 
     private final Path socket;
     private final List<BirdRoutes> families = new ArrayList<>();
@@ -61,7 +61,7 @@ public final class BirdExports {
     }
 
     private RouteExports read(BirdSession bird) throws BirdException {
-        List<Protocol> protocols = protocols(bird);
+        List<Protocol> protocols = protocols(bird.require("show protocols"));
         SortedSet<IpAddress> offered = new TreeSet<>();
         SortedSet<IpAddress> exported = new TreeSet<>();
         boolean lastResort = false;
@@ -84,9 +84,9 @@ public final class BirdExports {
         return new RouteExports(offered, exported, lastResort, sessions);
     }
 
-    private static List<Protocol> protocols(BirdSession bird) throws BirdException {
+    static List<Protocol> protocols(BirdReply reply) {
         List<Protocol> protocols = new ArrayList<>();
-        for (String row : bird.require("show protocols").texts(PROTOCOL_ROW)) {
+        for (String row : reply.texts(PROTOCOL_ROW)) {
             // Name, type, table, state, since (a date, a time or both), info.
             String[] columns = row.strip().split("\\s+", -1);
             if (columns.length > 3) {
@@ -121,7 +121,7 @@ public final class BirdExports {
         return exported;
     }
 
-    private static int count(BirdReply reply) {
+    static int count(BirdReply reply) {
         return reply.texts(ROUTE_ROW).stream()
                 .map(row -> COUNT.matcher(row.strip()))
                 .filter(Matcher::matches)

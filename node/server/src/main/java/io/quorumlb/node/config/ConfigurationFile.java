@@ -78,12 +78,14 @@ public final class ConfigurationFile {
             }
             return tree;
         } catch (JacksonException e) {
+            // An exceeded limit of the parser has no location.
+            String place = Optional.ofNullable(e.getLocation())
+                    .map(at -> "line " + Math.max(at.getLineNr(), 1))
+                    .orElse("the file");
             throw new ConfigurationException(
                     file,
-                    List.of("line %d is not valid YAML: %s"
-                            .formatted(
-                                    Math.max(e.getLocation().getLineNr(), 1),
-                                    e.getOriginalMessage().replaceAll("\\s*[\\r\\n]+\\s*", " "))));
+                    List.of("%s is not valid YAML: %s"
+                            .formatted(place, e.getOriginalMessage().replaceAll("\\s*[\\r\\n]+\\s*", " "))));
         }
     }
 }

@@ -105,9 +105,14 @@ public final class Request {
         return body.toByteArray();
     }
 
+    /** Requests the next chunk of the body, without blocking. */
+    CompletableFuture<BodyPart> nextPart() {
+        return parts.get();
+    }
+
     private BodyPart next() throws IOException {
         try {
-            return parts.get().get();
+            return nextPart().get();
         } catch (ExecutionException e) {
             throw new IOException(
                     Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("the connection was closed"),
