@@ -12,7 +12,7 @@ comma := ,
 space := $() $()
 selection = $(if $(TESTS),-Dtest='$(subst $(space),$(comma),$(TESTS))' -Dit.test='$(subst $(space),$(comma),$(TESTS))')
 BENCH := verify/benchmarks
-.PHONY: help build dev package test-package install-client test-client up down status check format docs test test-all test-long compile bench bench-maglev bench-install bench-dataplane bench-connections bench-api bench-vip chaos soak
+.PHONY: help build dev package test-package install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-dataplane bench-connections bench-api bench-vip chaos soak
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -72,6 +72,9 @@ test-package: package ## install, upgrade and purge the packages on Debian 12 an
 test-client: install-client ## build proto/example against the installed client
 	$(MAVEN) -q -f proto/example/pom.xml package
 	$(MAVEN) -q -f proto/example/grpc/pom.xml package
+
+fuzz: ## fuzz the parsers with Jazzer, 60 s per target (FUZZ_SECONDS=n); TARGETS="Netlink Manifest" selects targets
+	@verify/fuzz/fuzz $(or $(FUZZ_SECONDS),60) $(TARGETS)
 
 bench: ## measure failure detection, leader failover and commit latency in the running lab
 	@$(BENCH)/bench-failover

@@ -33,6 +33,7 @@
     <module>verify/simulation</module>
     <module>verify/storm</module>
     <module>verify/benchmarks</module>
+    <module>verify/fuzz</module>
     <module>verify/architecture</module>
   </modules>
 
@@ -49,6 +50,7 @@
     <bouncycastle.version>1.84</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
     <jackson.version>3.3.0</jackson.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <jspecify.version>1.0.0</jspecify.version>
@@ -306,6 +308,11 @@
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
         <version>${json-schema-validator.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.code-intelligence</groupId>
+        <artifactId>jazzer</artifactId>
+        <version>${jazzer.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>

@@ -2,21 +2,15 @@ package io.quorumlb.linux;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.testing.Fuzz;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 class ChainMessagesTest {
     private static final int NESTED = 0x8000;
@@ -77,6 +71,13 @@ class ChainMessagesTest {
                         number(5, policy)));
     }
 
+    /** Returns a chain with one device and a chain with a list of devices. */
+    static List<byte[]> examples() {
+        return List.of(
+                chain(INGRESS, DROP, text(3, "x-p3")),
+                chain(INGRESS, DROP, attribute(4 | NESTED, join(text(1, "x-uplink"), text(1, "x-p2")))));
+    }
+
     private static ChainMessages parse(byte[] datagram) throws LinuxException {
         return ChainMessages.parse(MemorySegment.ofArray(datagram));
     }
@@ -108,28 +109,5 @@ class ChainMessagesTest {
         byte[] disturbed = chain(INGRESS, DROP, text(3, "x-p2"));
         ByteBuffer.wrap(disturbed).order(ByteOrder.LITTLE_ENDIAN).putShort(6, (short) 0x12);
         assertEquals(false, parse(disturbed).consistent());
-    }
-
-    static LongStream seeds() {
-        return LongStream.range(0, 2);
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
-    void anyDatagramIsReadOrRefused(long seed) {
-        List<byte[]> real = List.of(
-                chain(INGRESS, DROP, text(3, "x-p3")),
-                chain(INGRESS, DROP, attribute(4 | NESTED, join(text(1, "x-uplink"), text(1, "x-p2")))));
-        Fuzz.Tally tally = assertTimeoutPreemptively(
-                Duration.ofMinutes(1), () -> Fuzz.run(seed, 20_000, real, ChainMessagesTest::isRead));
-        assertTrue(tally.accepted() > 1_000 && tally.refused() > 1_000, tally::toString);
-    }
-
-    private static boolean isRead(byte[] bytes) {
-        try {
-            return parse(bytes).guarded().size() <= bytes.length;
-        } catch (LinuxException _) {
-            return false;
-        }
     }
 }

@@ -1,6 +1,5 @@
 package io.quorumlb.linux;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,17 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Ipv6Address;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NeighbourMessagesTest {
@@ -65,43 +59,6 @@ class NeighbourMessagesTest {
             int address = Netlink.HEADER_BYTES + Netlink.NDMSG_BYTES + Netlink.ATTRIBUTE_HEADER_BYTES;
             request.set(JAVA_SHORT_UNALIGNED, address + 10L, (short) -1);
             assertEquals(List.of(), NeighbourMessages.parse(request).neighbours());
-        }
-    }
-
-    static LongStream seeds() {
-        return LongStream.range(0, 200);
-    }
-
-    /** Bytes of any kind, and good messages with a few bytes changed or cut off. */
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
-    void garbageIsReadOrRefusedAndNeverAnythingElse(long seed) {
-        var random = new Random(seed);
-        for (int round = 0; round < 200; round++) {
-            byte[] bytes = random.nextBoolean() ? noise(random) : bent(random);
-            try {
-                NeighbourMessages read = NeighbourMessages.parse(MemorySegment.ofArray(bytes));
-                assertTrue(read.neighbours().size() <= bytes.length / Netlink.HEADER_BYTES);
-            } catch (LinuxException refused) {
-                assertTrue(refused.getMessage().contains("errno"));
-            }
-        }
-    }
-
-    private static byte[] noise(Random random) {
-        byte[] bytes = new byte[random.nextInt(200)];
-        random.nextBytes(bytes);
-        return bytes;
-    }
-
-    private static byte[] bent(Random random) {
-        try (Arena arena = Arena.ofConfined()) {
-            byte[] bytes = Netlink.replaceRequest(arena, entry(new Ipv4Address(random.nextInt())))
-                    .toArray(JAVA_BYTE);
-            for (int change = random.nextInt(4); change > 0; change--) {
-                bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
-            }
-            return Arrays.copyOf(bytes, random.nextInt(bytes.length + 1));
         }
     }
 

@@ -2,16 +2,12 @@ package io.quorumlb.ovs.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.testing.Captures;
-import io.quorumlb.testing.Fuzz;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -100,19 +96,5 @@ class ConntrackListingTest {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> ConntrackListing.parse(TCP + ",x".repeat(ConntrackListing.LINE_MAX)));
-    }
-
-    @Test
-    @Tag("slow")
-    void anyLineIsParsedSkippedOrRejected() {
-        Fuzz.Tally tally = Fuzz.run(1, 30_000, Captures.texts(CAPTURE), input -> {
-            try {
-                return ConntrackListing.parse(new String(input, StandardCharsets.UTF_8))
-                        .isPresent();
-            } catch (IllegalArgumentException _) {
-                return false;
-            }
-        });
-        assertTrue(tally.accepted() > 500 && tally.refused() > 1_000, tally::toString);
     }
 }

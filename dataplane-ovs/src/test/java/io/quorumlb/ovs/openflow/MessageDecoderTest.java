@@ -9,7 +9,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.DecoderException;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
@@ -19,8 +18,6 @@ import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import java.util.List;
-import java.util.Random;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,7 +45,7 @@ class MessageDecoderTest {
     private static final String REFUSAL = "0601000c00000005" + "00040009";
     private static final String COMMITTED = "0621001000000006" + "0000000900050003";
     private static final String BARRIER = "0615000800000007";
-    private static final List<String> VALID = List.of(HELLO, FEATURES, PORTS, FLOWS, REFUSAL, COMMITTED, BARRIER);
+    static final List<String> VALID = List.of(HELLO, FEATURES, PORTS, FLOWS, REFUSAL, COMMITTED, BARRIER);
 
     @Test
     void readsAFlowAsItWasSent() {
@@ -169,57 +166,6 @@ class MessageDecoderTest {
     void doesNotWaitForTheRestOfGarbage() {
         var channel = new EmbeddedChannel(new MessageDecoder());
         assertThrows(MalformedMessageException.class, () -> channel.writeInbound(bytes("ffffffffffffffff")));
-    }
-
-    static LongStream seeds() {
-        return LongStream.range(0, 400);
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
-    void anyBytesGiveMessagesOrOneTypedError(long seed) {
-        var random = new Random(seed);
-        for (int round = 0; round < 100; round++) {
-            ByteBuf input = seed % 4 == 0 ? noise(random) : mutated(random);
-            var channel = new EmbeddedChannel(new MessageDecoder());
-            try {
-                while (input.isReadable()) {
-                    channel.writeInbound(input.readRetainedSlice(1 + random.nextInt(input.readableBytes())));
-                }
-                channel.finishAndReleaseAll();
-            } catch (DecoderException refused) {
-                assertInstanceOf(MalformedMessageException.class, refused);
-            } finally {
-                var _ = channel.close();
-                channel.releaseInbound();
-                input.release();
-            }
-        }
-    }
-
-    private static ByteBuf noise(Random random) {
-        byte[] noise = new byte[random.nextInt(300)];
-        random.nextBytes(noise);
-        if (noise.length > 3 && random.nextBoolean()) {
-            noise[0] = 6;
-            noise[1] = (byte) (random.nextBoolean() ? Wire.OFPT_MULTIPART_REPLY : Wire.OFPT_ERROR);
-            noise[2] = 0;
-        }
-        return Unpooled.wrappedBuffer(noise);
-    }
-
-    private static ByteBuf mutated(Random random) {
-        ByteBuf stream = Unpooled.buffer();
-        for (int i = 0; i < 3; i++) {
-            stream.writeBytes(bytes(VALID.get(random.nextInt(VALID.size()))));
-        }
-        for (int i = random.nextInt(6); i > 0; i--) {
-            stream.setByte(random.nextInt(stream.readableBytes()), random.nextBoolean() ? 0 : random.nextInt(256));
-        }
-        if (random.nextInt(4) == 0) {
-            stream.writerIndex(random.nextInt(stream.readableBytes()) + 1);
-        }
-        return stream;
     }
 
     private static Message decodeOne(String hex) {

@@ -3,80 +3,58 @@ package io.quorumlb.ovs.ovsdb;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.json.JsonObjectDecoder;
 import io.quorumlb.ovs.flow.SwitchDatabase;
 import io.quorumlb.testing.Captures;
-import io.quorumlb.testing.Fuzz;
+import io.quorumlb.testing.FuzzCase;
+import io.quorumlb.testing.FuzzTarget;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Any input from the database either updates rows or closes the connection with a reason. */
-@Tag("slow")
-class DatabaseFuzzTest {
+class DatabaseFuzzTest extends FuzzTarget {
     private static final List<byte[]> REAL = Captures.texts("ovsdb-3.1.json");
     private static final Duration NET = Duration.ofMinutes(1);
 
-    static LongStream seeds() {
-        return LongStream.range(0, 4);
+    @Override
+    public List<FuzzCase<?>> cases() {
+        return List.of(
+                FuzzCase.of("rows", () -> List.of(REAL.getFirst()), DatabaseFuzzTest::rows)
+                        .rejecting(JacksonException.class)
+                        .rejecting(MalformedDatabaseException.class),
+                FuzzCase.of("connection", () -> REAL.subList(1, REAL.size()), DatabaseFuzzTest::connection));
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
-    void changesOfRows(long seed) {
-        Fuzz.Tally tally = assertTimeoutPreemptively(NET, () -> Fuzz.run(seed, 20_000, REAL, DatabaseFuzzTest::taken));
-        assertTrue(tally.accepted() > 200 && tally.refused() > 1_000, tally::toString);
+    private static SwitchDatabase rows(byte[] response) {
+        var rows = new RowCache();
+        rows.update(JsonMapper.shared().readTree(response).path("result"));
+        return rows.view("br0");
     }
 
-    private static boolean taken(byte[] bytes) {
-        try {
-            JsonNode message = JsonMapper.shared().readTree(bytes);
-            JsonNode changes = message.path("method").asString("").isEmpty()
-                    ? message.path("result")
-                    : message.path("params").path(1);
-            var rows = new RowCache();
-            rows.update(
-                    changes.isMissingNode() || changes.isEmpty()
-                            ? JsonMapper.shared().createObjectNode()
-                            : changes);
-            return rows.view("br0").ports().size() <= bytes.length;
-        } catch (JacksonException | MalformedDatabaseException _) {
-            return false;
-        }
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
-    void aWholeConnectionEndsWithAReason(long seed) {
-        Fuzz.Tally tally = assertTimeoutPreemptively(NET, () -> Fuzz.run(seed, 4_000, REAL, DatabaseFuzzTest::lives));
-        assertTrue(tally.accepted() > 100 && tally.refused() > 1_000, tally::toString);
-    }
-
-    private static boolean lives(byte[] bytes) {
-        List<SwitchDatabase> said = new ArrayList<>();
-        var handler = new DatabaseHandler("br0", Duration.ofSeconds(60), new DatabaseWatcher(said::add, _ -> {}));
+    /** Delivers the input after the initial rows, and returns the last update unless the connection was closed. */
+    private static SwitchDatabase connection(byte[] input) throws Exception {
+        List<SwitchDatabase> updates = new ArrayList<>();
+        var handler = new DatabaseHandler("br0", Duration.ofHours(1), new DatabaseWatcher(updates::add, _ -> {}));
         var channel = new EmbeddedChannel(new JsonObjectDecoder(4 << 20), handler);
         try {
             channel.writeInbound(Unpooled.copiedBuffer(REAL.getFirst()));
-            channel.writeInbound(Unpooled.copiedBuffer(bytes));
-            channel.advanceTimeBy(1, java.util.concurrent.TimeUnit.SECONDS);
+            channel.writeInbound(Unpooled.copiedBuffer(input));
+            channel.advanceTimeBy(1, TimeUnit.SECONDS);
             channel.runScheduledPendingTasks();
             channel.checkException();
             assertEquals(channel.isOpen(), handler.failure().isEmpty(), handler::failure);
-            return channel.isOpen();
+            return FuzzCase.present(channel.isOpen() ? Optional.of(updates.getLast()) : Optional.empty());
         } finally {
             channel.finishAndReleaseAll();
         }

@@ -2,7 +2,6 @@ package io.quorumlb.ovs.packet;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.IpAddress;
@@ -10,158 +9,133 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.testing.Captures;
-import io.quorumlb.testing.Fuzz;
-import java.time.Duration;
+import io.quorumlb.testing.FuzzCase;
+import io.quorumlb.testing.FuzzTarget;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.LongStream;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any frame is either parsed or ignored, and a parsed frame survives a round trip. */
-@Tag("slow")
-class FrameFuzzTest {
+class FrameFuzzTest extends FuzzTarget {
     private static final MacAddress ONE = MacAddress.parse("02:00:00:00:0a:01");
     private static final MacAddress OTHER = MacAddress.parse("02:00:00:00:0a:02");
+    private static final Ipv4Address V4 = Ipv4Address.parse("10.20.0.1");
+    private static final Ipv6Address V6 = Ipv6Address.parse("fd00:20::1");
+    private static final Ipv4Address MEMBER_V4 = Ipv4Address.parse("10.20.0.2");
+    private static final Ipv6Address MEMBER_V6 = Ipv6Address.parse("fd00:20::2");
+    private static final int IP_AT = ReceivedPacket.ETHERNET_BYTES;
 
-    static LongStream seeds() {
-        return LongStream.range(0, 4);
+    @Override
+    public List<FuzzCase<?>> cases() {
+        return List.of(
+                frame("arp", () -> Captures.bytes("arp.hex"), ArpFrame::parse)
+                        .checking(read -> assertEquals(Optional.of(read), ArpFrame.parse(read.bytes()))),
+                frame("neighbour-discovery", () -> Captures.bytes("neighbour-discovery.hex"), NeighbourFrame::parse)
+                        .checking(read -> assertEquals(Optional.of(read), NeighbourFrame.parse(read.bytes()))),
+                frame("reject", RejectResponderTest::answered, RejectResponder::of)
+                        .checking(response -> {
+                            assertTrue(response.length <= IP_AT + 1280);
+                            // Two nodes that reject each other's responses would never stop.
+                            assertTrue(RejectResponder.of(response).isEmpty());
+                        }),
+                frame("icmp-error", IcmpErrorTest::errors, IcmpError::parse).checking(FrameFuzzTest::checkTranslation),
+                frame(
+                                "transport",
+                                () -> List.of(
+                                        new TransportFrame(ONE, OTHER, V4, MEMBER_V4, 6, 1024, 80).bytes(),
+                                        new TransportFrame(ONE, OTHER, V6, MEMBER_V6, 17, 1024, 53).bytes()),
+                                TransportFrame::parse)
+                        .checking(read -> assertEquals(Optional.of(read), TransportFrame.parse(read.bytes()))),
+                frame(
+                                "icmpv6-repair",
+                                () -> IcmpErrorTest.errors().stream()
+                                        .filter(error -> error[IP_AT] >> 4 == 6)
+                                        .toList(),
+                                Icmpv6Repair::of)
+                        .checking(repaired -> assertArrayEquals(
+                                repaired, Icmpv6Repair.of(repaired).orElseThrow())),
+                frame(
+                        "echo-reply",
+                        FrameFuzzTest::echoReplies,
+                        frame -> Stream.of(
+                                        new EchoRequest(OTHER, ONE, V4, MEMBER_V4, 7),
+                                        new EchoRequest(OTHER, ONE, V6, MEMBER_V6, 7))
+                                .filter(request -> request.isAnsweredBy(frame))
+                                .findFirst()));
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
-    void arp(long seed) {
-        Ipv4Address sender = Ipv4Address.parse("10.20.0.1");
-        Ipv4Address target = Ipv4Address.parse("10.20.0.2");
-        List<byte[]> real = Stream.concat(
-                        Captures.bytes("arp.hex").stream(),
-                        Stream.of(
-                                ArpFrame.request(ONE, sender, target).bytes(),
-                                Frames.reply(ONE, sender, OTHER, target).bytes()))
-                .toList();
-        Fuzz.Tally tally = assertTimeoutPreemptively(
-                Duration.ofMinutes(1), () -> Fuzz.run(seed, 100_000, real, FrameFuzzTest::isArp));
-        assertTrue(tally.accepted() > 5_000 && tally.refused() > 5_000, tally::toString);
-    }
-
-    private static boolean isArp(byte[] bytes) {
-        Optional<ArpFrame> read = ArpFrame.parse(bytes);
-        read.ifPresent(frame -> assertEquals(read, ArpFrame.parse(frame.bytes())));
-        return read.isPresent();
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
-    void neighbourDiscovery(long seed) {
-        Ipv6Address sender = Ipv6Address.parse("fd00:20::1");
-        Ipv6Address target = Ipv6Address.parse("fd00:20::2");
-        List<byte[]> real = Stream.concat(
-                        Captures.bytes("neighbour-discovery.hex").stream(),
-                        Stream.of(
-                                NeighbourFrame.solicitation(ONE, sender, target).bytes(),
-                                Frames.reply(ONE, sender, OTHER, target).bytes()))
-                .toList();
-        Fuzz.Tally tally = assertTimeoutPreemptively(
-                Duration.ofMinutes(1),
-                () -> Fuzz.run(
-                        seed,
-                        100_000,
-                        real,
-                        bytes -> isNeighbourDiscovery(bytes) || isNeighbourDiscovery(mended(bytes))));
-        assertTrue(tally.accepted() > 5_000 && tally.refused() > 5_000, tally::toString);
-    }
-
-    private static boolean isNeighbourDiscovery(byte[] bytes) {
-        Optional<NeighbourFrame> read = NeighbourFrame.parse(bytes);
-        read.ifPresent(frame -> assertEquals(read, NeighbourFrame.parse(frame.bytes())));
-        return read.isPresent();
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
-    void rejection(long seed) {
-        List<byte[]> real = RejectResponderTest.answered();
-        Fuzz.Tally tally = assertTimeoutPreemptively(
-                Duration.ofMinutes(1), () -> Fuzz.run(seed, 100_000, real, FrameFuzzTest::isRejected));
-        assertTrue(tally.accepted() > 5_000 && tally.refused() > 5_000, tally::toString);
-    }
-
-    /** No answer is answered: two that refuse each other's packets would never end. */
-    private static boolean isRejected(byte[] bytes) {
-        Optional<byte[]> answer = RejectResponder.of(bytes);
-        answer.ifPresent(frame -> {
-            assertTrue(frame.length <= 14 + 1280);
-            assertTrue(RejectResponder.of(frame).isEmpty());
-        });
-        return answer.isPresent();
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
-    void icmpError(long seed) {
-        Fuzz.Tally tally = assertTimeoutPreemptively(
-                Duration.ofMinutes(1),
-                () -> Fuzz.run(
-                        seed,
-                        100_000,
-                        IcmpErrorTest.errors(),
-                        bytes -> isForwarded(bytes) || isForwarded(mended(bytes))));
-        assertTrue(tally.accepted() > 5_000 && tally.refused() > 5_000, tally::toString);
-    }
-
-    @Test
-    void sourceNatPacketIns() {
-        List<byte[]> real = Stream.concat(IcmpErrorTest.errors().stream(), RejectResponderTest.answered().stream())
-                .toList();
-        Fuzz.Tally tally = assertTimeoutPreemptively(
-                Duration.ofMinutes(1), () -> Fuzz.run(0, 50_000, real, FrameFuzzTest::isReleasedOrRepaired));
-        assertTrue(tally.accepted() > 1_000 && tally.refused() > 1_000, tally::toString);
-    }
-
-    private static boolean isReleasedOrRepaired(byte[] bytes) {
-        Optional<TransportFrame> released = TransportFrame.parse(bytes);
-        released.ifPresent(frame -> assertEquals(released, TransportFrame.parse(frame.bytes())));
-        Optional<byte[]> repaired = Icmpv6Repair.of(bytes);
-        repaired.ifPresent(
-                frame -> assertArrayEquals(frame, Icmpv6Repair.of(frame).orElseThrow()));
-        return released.isPresent() || repaired.isPresent();
+    private static <T> FuzzCase<T> frame(
+            String name, Callable<List<byte[]>> seeds, Function<byte[], Optional<T>> parser) {
+        return FuzzCase.of(name, seeds, frame -> FuzzCase.present(parser.apply(frame)))
+                .repairing(FrameFuzzTest::withChecksums);
     }
 
     /** A translated error is still a valid error, and quotes the member's own packet. */
-    private static boolean isForwarded(byte[] bytes) {
-        return IcmpError.parse(bytes)
-                .flatMap(error -> {
-                    IpAddress member =
-                            IpAddress.parse(error.sender() instanceof Ipv4Address ? "10.20.0.2" : "fd00:20::2");
-                    Optional<byte[]> told = error.toSender(ONE, OTHER, member, 8080);
-                    told.ifPresent(frame -> assertEquals(
-                            Optional.of(member), IcmpError.parse(frame).map(IcmpError::sender)));
-                    return told;
-                })
-                .isPresent();
+    private static void checkTranslation(IcmpError error) {
+        assertEquals(error.sender().family(), error.reporter().family());
+        assertEquals(error.sender().family(), error.receiver().family());
+        IpAddress member = error.sender() instanceof Ipv4Address ? MEMBER_V4 : MEMBER_V6;
+        error.toSender(ONE, OTHER, member, 8080)
+                .ifPresent(frame ->
+                        assertEquals(Optional.of(member), IcmpError.parse(frame).map(IcmpError::sender)));
     }
 
-    /** Returns the frame with the checksum that it should have, so that what is behind the checksum is met. */
-    private static byte[] mended(byte[] bytes) {
-        byte[] mended = bytes.clone();
-        int payload = mended.length < 62 ? 0 : ((mended[18] & 0xff) << 8) | (mended[19] & 0xff);
-        if (payload < 24 || mended.length < 54 + payload) {
-            return mended;
+    @Test
+    void transportFrameFromAnIpv4MappedAddressIsIgnored() {
+        String frame = Frames.ipv6(
+                17, "00000000000000000000ffff0a320001", "fd000099000000000000000000000010", "0400003500080000");
+        assertEquals(Optional.empty(), TransportFrame.parse(Frames.bytes(frame)));
+    }
+
+    private static List<byte[]> echoReplies() {
+        byte[] ipv4 = new EchoRequest(ONE, OTHER, MEMBER_V4, V4, 7).bytes();
+        byte[] ipv6 = new EchoRequest(ONE, OTHER, MEMBER_V6, V6, 7).bytes();
+        ipv4[IP_AT + 20] = 0;
+        ipv6[IP_AT + 40] = (byte) 129;
+        return List.of(ipv4, ipv6);
+    }
+
+    /** Corrects the checksums of the IPv4 header, and of an ICMP message that directly follows the IP header. */
+    private static byte[] withChecksums(byte[] frame) {
+        ByteBuffer fields = ByteBuffer.wrap(frame);
+        int etherType = frame.length < IP_AT + 20 ? 0 : fields.getChar(IP_AT - 2);
+        if (etherType == 0x0800) {
+            int headerEnd = IP_AT + (frame[IP_AT] & 0xf) * 4;
+            setChecksum(frame, IP_AT, headerEnd, 10, header -> header);
+            if (frame[IP_AT + 9] == 1) {
+                setChecksum(
+                        frame,
+                        Math.max(headerEnd, IP_AT + 20),
+                        IP_AT + fields.getChar(IP_AT + 2),
+                        2,
+                        message -> message);
+            }
+        } else if (etherType == 0x86dd && frame[IP_AT + 6] == 58) {
+            setChecksum(
+                    frame,
+                    IP_AT + 40,
+                    IP_AT + 40 + fields.getChar(IP_AT + 4),
+                    2,
+                    message -> InternetChecksum.withPseudoHeader(
+                            Arrays.copyOfRange(frame, IP_AT + 8, IP_AT + 24),
+                            Arrays.copyOfRange(frame, IP_AT + 24, IP_AT + 40),
+                            58,
+                            message));
         }
-        mended[56] = 0;
-        mended[57] = 0;
-        long sum = payload + 58L;
-        for (int at = 22; at < 54 + payload; at++) {
-            sum += at % 2 == 0 ? (mended[at] & 0xffL) << 8 : mended[at] & 0xffL;
+        return frame;
+    }
+
+    private static void setChecksum(byte[] frame, int from, int to, int offset, UnaryOperator<byte[]> covered) {
+        if (from + offset + 2 <= to && to <= frame.length) {
+            ByteBuffer fields = ByteBuffer.wrap(frame).putShort(from + offset, (short) 0);
+            fields.putShort(
+                    from + offset, (short) InternetChecksum.of(covered.apply(Arrays.copyOfRange(frame, from, to))));
         }
-        while (sum >>> 16 != 0) {
-            sum = (sum & 0xffff) + (sum >>> 16);
-        }
-        mended[56] = (byte) (~sum >>> 8);
-        mended[57] = (byte) ~sum;
-        return mended;
     }
 }

@@ -2,46 +2,35 @@ package io.quorumlb.ovs.unixctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.json.JsonObjectDecoder;
 import io.quorumlb.testing.Captures;
-import io.quorumlb.testing.Fuzz;
+import io.quorumlb.testing.FuzzCase;
+import io.quorumlb.testing.FuzzTarget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any input from the control socket gives the waiting call either a response or an error. */
-@Tag("slow")
-class ReplyFuzzTest {
-    private static final List<byte[]> REAL = Captures.texts("unixctl-3.1.json").stream()
-            .map(reply -> new String(reply, StandardCharsets.UTF_8).replaceFirst("\"id\":[0-9]+", "\"id\":1"))
-            .map(reply -> reply.getBytes(StandardCharsets.UTF_8))
-            .toList();
-
-    static LongStream seeds() {
-        return LongStream.range(0, 4);
+class ReplyFuzzTest extends FuzzTarget {
+    @Override
+    public List<FuzzCase<?>> cases() {
+        return List.of(FuzzCase.of(
+                "reply",
+                () -> FuzzCase.utf8(
+                        "{\"id\":1,\"result\":\"a\\tb\\n\",\"error\":null}",
+                        "{\"id\":1,\"result\":null,\"error\":\"no such bridge\"}",
+                        Captures.lines("unixctl-3.1.json").get(2)),
+                input -> FuzzCase.present(Optional.of(input).filter(ReplyFuzzTest::answers))));
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
-    void theCallThatWaitsGetsAnAnswerOrAReason(long seed) {
-        Fuzz.Tally tally = assertTimeoutPreemptively(
-                Duration.ofMinutes(1), () -> Fuzz.run(seed, 15_000, REAL, ReplyFuzzTest::answers));
-        assertTrue(tally.accepted() > 500 && tally.refused() > 1_000, tally::toString);
-    }
-
-    private static boolean answers(byte[] bytes) throws InterruptedException {
+    private static boolean answers(byte[] bytes) {
         var handler = new ReplyHandler();
         var answer = handler.expect(1);
         var channel = new EmbeddedChannel(new JsonObjectDecoder(UnixControl.REPLY_BYTES_MAX), handler);
@@ -49,8 +38,8 @@ class ReplyFuzzTest {
         channel.finishAndReleaseAll();
         assertTrue(answer.isDone(), "the call waits for ever");
         try {
-            return answer.get().id() == 1;
-        } catch (ExecutionException failed) {
+            return answer.join().id() == 1;
+        } catch (CompletionException failed) {
             assertInstanceOf(IOException.class, failed.getCause());
             return false;
         }
@@ -58,7 +47,7 @@ class ReplyFuzzTest {
 
     /** A reply is a number and two texts: nesting is refused before it becomes a tree of objects many times its size. */
     @Test
-    void aReplyIsFlat() throws InterruptedException {
+    void aReplyIsFlat() {
         String nested = "[" + "[],".repeat(100_000) + "[]]";
         assertEquals(
                 false,

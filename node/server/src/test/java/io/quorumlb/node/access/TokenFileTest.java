@@ -15,7 +15,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -93,28 +92,5 @@ class TokenFileTest {
     private static String refused(String text) {
         return String.valueOf(assertThrows(IllegalArgumentException.class, () -> TokenFile.parse(text))
                 .getMessage());
-    }
-
-    @Test
-    void randomInputParsesOrReportsItsLine() {
-        Random random = new Random(11);
-        String good = "a viewer " + sha256("a") + "\n# b\nci operator " + sha256("b") + "\n";
-        for (int i = 0; i < 5_000; i++) {
-            var bent = new StringBuilder(good);
-            for (int change = random.nextInt(4); change >= 0; change--) {
-                int at = random.nextInt(bent.length());
-                switch (random.nextInt(3)) {
-                    case 0 -> bent.setCharAt(at, (char) random.nextInt(0x1_0000));
-                    case 1 -> bent.insert(at, (char) random.nextInt(128));
-                    default -> bent.deleteCharAt(at);
-                }
-            }
-            try {
-                assertTrue(TokenFile.parse(bent.toString()).size() <= 3);
-            } catch (IllegalArgumentException e) {
-                String message = String.valueOf(e.getMessage());
-                assertTrue(message.matches("line \\d: .*") && message.length() < 300, message);
-            }
-        }
     }
 }

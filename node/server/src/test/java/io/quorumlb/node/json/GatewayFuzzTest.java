@@ -4,14 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import com.sun.management.ThreadMXBean;
+import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.CreatePoolRequest;
-import io.quorumlb.proto.v1.CreateSegmentRequest;
-import java.lang.management.ManagementFactory;
+import io.quorumlb.proto.v1.UpdatePoolRequest;
+import io.quorumlb.testing.FuzzCase;
+import io.quorumlb.testing.FuzzTarget;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -21,20 +25,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Arbitrary bytes produce a response or a closed connection, never a hang, an internal error or unbounded memory use.
  */
-class GatewayFuzzTest {
+class GatewayFuzzTest extends FuzzTarget {
     private static final int SEEDS = 10;
     private static final int REQUESTS = 30;
-    private static final int BODIES = 300;
-
-    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-
-    /** Bytes allocated for each byte of a body, and beside. */
-    private static final int PER_BYTE = 1024;
-
-    private static final int BESIDE = 512 << 10;
-
-    /** In how many readings in a row something may be made for the first time. */
-    private static final int ONCE_MAX = 3;
 
     private static final List<String> WORDS = List.of(
             "POST ",
@@ -63,6 +56,56 @@ class GatewayFuzzTest {
             "[[[[",
             "\u0000",
             "\u00ff");
+
+    @Override
+    public List<FuzzCase<?>> cases() {
+        return List.of(
+                body("json", BodyFormat.JSON, ApplyRequest.getDefaultInstance()),
+                body("json-update", BodyFormat.JSON, UpdatePoolRequest.getDefaultInstance()),
+                body("protobuf", BodyFormat.PROTOBUF, ApplyRequest.getDefaultInstance()),
+                FuzzCase.ofText("timeout", () -> List.of("1500m", "2H"), header -> CallTimeout.of(Optional.of(header)))
+                        .rejecting(GatewayException.class, GatewayFuzzTest::checkError)
+                        .checking(timeout -> assertTrue(timeout.isPositive() && timeout.toMinutes() <= 11)));
+    }
+
+    private static FuzzCase<Message> body(String name, BodyFormat format, Message type) {
+        FuzzCase.Parser<byte[], Message> parser = body -> {
+            Message.Builder request = type.newBuilderForType();
+            format.read(body, request);
+            return request.build();
+        };
+        return FuzzCase.of(name, () -> List.of(format.bytes(example(type.newBuilderForType()))), parser)
+                .rejecting(GatewayException.class, GatewayFuzzTest::checkError)
+                .allocating(body -> (512 << 10) + 1_024L * body.length)
+                .checking(request -> assertEquals(request, parser.parse(format.bytes(request))));
+    }
+
+    /** The error is a client error that both formats can encode. */
+    private static void checkError(GatewayException error) {
+        assertEquals(400, error.httpStatus());
+        for (BodyFormat format : BodyFormat.values()) {
+            assertTrue(format.bytes(error).length < 4_096);
+        }
+    }
+
+    /** Sets every field of a message. */
+    private static Message example(Message.Builder message) {
+        for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+            Object value = switch (field.getJavaType()) {
+                case MESSAGE -> example(message.newBuilderForField(field));
+                case STRING -> "a";
+                case BYTE_STRING -> ByteString.copyFromUtf8("a");
+                case ENUM -> field.getEnumType().getValues().getLast();
+                case BOOLEAN -> true;
+                case INT -> 1;
+                case LONG -> 1L;
+                case FLOAT -> 1f;
+                case DOUBLE -> 1d;
+            };
+            var _ = field.isRepeated() ? message.addRepeatedField(field, value) : message.setField(field, value);
+        }
+        return message.build();
+    }
 
     static LongStream seeds() {
         return LongStream.range(0, SEEDS);
@@ -106,20 +149,8 @@ class GatewayFuzzTest {
         return bytes;
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
-    void anyBodyIsReadOrRefusedWithinBounds(long seed) {
-        var random = new Random(seed);
-        for (int i = 0; i < BODIES; i++) {
-            BodyFormat format = random.nextBoolean() ? BodyFormat.JSON : BodyFormat.PROTOBUF;
-            byte[] body =
-                    random.nextInt(4) == 0 ? random(random) : value(random, 0).getBytes(StandardCharsets.UTF_8);
-            readWithinBounds(format, body);
-        }
-    }
-
     @Test
-    void whatGrowsMostWhenItIsReadIsBounded() {
+    void whatGrowsMostWhenItIsReadIsBounded() throws Exception {
         int long64k = 64 << 10;
         for (String body : List.of(
                 "[" + "0,".repeat(long64k / 2) + "0]",
@@ -129,47 +160,8 @@ class GatewayFuzzTest {
                 "1e" + "9".repeat(long64k),
                 "{\"pool\":{\"slots\":1e999999999}}",
                 "{\"pool\":{\"slots\":1" + "0".repeat(900) + "}}")) {
-            readWithinBounds(BodyFormat.JSON, body.getBytes(StandardCharsets.UTF_8));
+            assertFalse(body("json", BodyFormat.JSON, CreatePoolRequest.getDefaultInstance())
+                    .run(body.getBytes(StandardCharsets.UTF_8), 1));
         }
-    }
-
-    /** What is made once only, such as a class, is not of the body: what is read again must not take it again. */
-    private static void readWithinBounds(BodyFormat format, byte[] body) {
-        long most = BESIDE + (long) PER_BYTE * body.length;
-        long allocated = allocated(format, body);
-        for (int again = 0; allocated > most && again < ONCE_MAX; again++) {
-            allocated = allocated(format, body);
-        }
-        long least = allocated;
-        assertTrue(
-                least <= most,
-                () -> "%d bytes for %s".formatted(least, HexFormat.of().formatHex(body)));
-    }
-
-    private static long allocated(BodyFormat format, byte[] body) {
-        Message.Builder into =
-                body.length % 2 == 0 ? CreatePoolRequest.newBuilder() : CreateSegmentRequest.newBuilder();
-        long before = THREADS.getCurrentThreadAllocatedBytes();
-        try {
-            format.read(body, into);
-        } catch (GatewayException problem) {
-            assertEquals(400, problem.httpStatus());
-            assertFalse(problem.status().getMessage().contains("Exception"), problem.getMessage());
-        }
-        return THREADS.getCurrentThreadAllocatedBytes() - before;
-    }
-
-    private static String value(Random random, int depth) {
-        String field = List.of("pool", "name", "monitor", "slots", "segment", "prefix", "gateways", "rise", "\\u0000")
-                .get(random.nextInt(9));
-        return switch (random.nextInt(depth > 6 ? 4 : 8)) {
-            case 0 -> Long.toString(random.nextLong());
-            case 1 ->
-                List.of("true", "null", "-0", "1e400", "NaN", "0x1", "'x'").get(random.nextInt(7));
-            case 2 -> "\"" + field + "\"";
-            case 3 -> "\"\\ud800\"";
-            case 4 -> "[" + value(random, depth + 1) + "," + value(random, depth + 1) + "]";
-            default -> "{\"%s\": %s}".formatted(field, value(random, depth + 1));
-        };
     }
 }

@@ -1,12 +1,8 @@
 package io.quorumlb.node.probe;
 
-import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.InsecureServerCredentials;
-import io.grpc.Server;
-import io.grpc.netty.NettyServerBuilder;
-import io.grpc.protobuf.services.HealthStatusManager;
 import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.HttpHeaders;
 import io.quorumlb.consensus.monitor.HttpMethod;
@@ -17,164 +13,109 @@ import io.quorumlb.consensus.monitor.ProbeTls.Trust;
 import io.quorumlb.consensus.monitor.StatusCodes;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
-import java.io.ByteArrayOutputStream;
+import io.quorumlb.testing.FuzzCase;
+import io.quorumlb.testing.FuzzTarget;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
-import java.util.Random;
-import org.junit.jupiter.api.Test;
 
-/** Probes against members that send malformed responses: any bytes must end the probe with a readable result. */
-class ProbeFuzzTest {
-    private static final int ROUNDS = 300;
-    private static final Deadline DEADLINE = Deadline.startingNow(Duration.ofMinutes(5));
+/** Any response of a member ends the probe with a short result or an {@link IOException}. */
+class ProbeFuzzTest extends FuzzTarget {
+    private static final Deadline DEADLINE = Deadline.startingNow(Duration.ofDays(20));
+    private static final MonitorCheck.Grpc GRPC = new MonitorCheck.Grpc("", Optional.empty());
+    private static final MonitorCheck.Http HTTP = new MonitorCheck.Http(
+            new HttpProbeRequest(HttpMethod.GET, "/", HttpHeaders.NONE),
+            new ExpectedHttpResponse(StatusCodes.SUCCESS, "ready"),
+            Optional.empty());
 
-    /** Answers with given bytes in pieces, then closes. */
-    private static final class Answer implements ProbeStream {
-        private final byte[] bytes;
-        private final Random random;
-        private int at;
+    /** Supplies the host header; no probe connects to it. */
+    private static final ProbeTarget TARGET = LocalProbes.target(HTTP, 80, Duration.ofSeconds(20));
 
-        Answer(byte[] bytes, Random random) {
-            this.bytes = bytes;
-            this.random = random;
+    private static final List<byte[]> HTTP1 = FuzzCase.utf8(
+            "HTTP/1.1 103 Early Hints\r\nLink: <a>\r\n\r\nHTTP/1.1 200 OK\r\n\r\nready",
+            "HTTP/1.1 200\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nre\r\n3;x=y\r\nady\r\n0\r\nTrailer: x\r\n\r\n",
+            "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nready",
+            "HTTP/1.0 200\n\nready");
+
+    @Override
+    public List<FuzzCase<?>> cases() {
+        var engines = new TlsEngines();
+        var tls = new ProbeTls(new Trust.AnyCertificate(), "web.example.com");
+        return List.of(
+                probe("http1", HTTP1, stream -> HttpProbe.run(stream, TARGET, HTTP, DEADLINE)),
+                probe(
+                        "http2",
+                        List.of(http2(frame(1, 4, "\u0088"), frame(0, 1, "ready"))),
+                        stream -> Http2Probe.run(stream, TARGET, HTTP, DEADLINE)),
+                probe(
+                        "grpc",
+                        List.of(http2(
+                                frame(1, 4, "\u0088" + header("content-type", "application/grpc")),
+                                frame(0, 0, "\0\0\0\0\2\b\1"),
+                                frame(1, 5, header("grpc-status", "0") + header("grpc-message", "a%20b")))),
+                        stream -> GrpcProbe.run(stream, TARGET, GRPC, DEADLINE)),
+                // No recorded handshake can succeed, so this case accepts each input that ends in an error.
+                FuzzCase.of(
+                                "tls",
+                                () -> List.of(HexFormat.of()
+                                        .parseHex("160303002a020000260303" + "00".repeat(33) + "c02f00"
+                                                + "15030300020228")),
+                                input -> assertThrows(
+                                        IOException.class,
+                                        () -> TlsStream.open(
+                                                new Response(input), engines.engine(tls, Optional.empty()))))
+                        .allocating(input -> (32 << 20) + 1_024L * input.length));
+    }
+
+    private static FuzzCase<ProbeResult> probe(
+            String name, List<byte[]> seeds, FuzzCase.Parser<ProbeStream, ProbeResult> probe) {
+        return FuzzCase.of(name, () -> seeds, input -> {
+                    ProbeResult result = probe.parse(new Response(input));
+                    assertTrue(result.detail().length() <= 200, result.detail());
+                    assertTrue(result.detail().chars().noneMatch(Character::isISOControl), result.detail());
+                    return FuzzCase.present(Optional.of(result).filter(ProbeResult::success));
+                })
+                .rejecting(IOException.class)
+                .allocating(input -> (1 << 20) + 1_024L * input.length);
+    }
+
+    /** Returns a server's empty SETTINGS frame, followed by the frames. */
+    private static byte[] http2(String... frames) {
+        return ("\0\0\0\4\0\0\0\0\0" + String.join("", frames)).getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns a frame of stream 3, the first that the client opens. */
+    private static String frame(int type, int flags, String payload) {
+        return "\0\0" + (char) payload.length() + (char) type + (char) flags + "\0\0\0\3" + payload;
+    }
+
+    /** Returns a literal HPACK field. */
+    private static String header(String name, String value) {
+        return "\0" + (char) name.length() + name + (char) value.length() + value;
+    }
+
+    /** Returns the input in growing pieces, and then the end of the stream. */
+    private static final class Response implements ProbeStream {
+        private final ByteArrayInputStream input;
+        private int pieceBytes;
+
+        Response(byte[] input) {
+            this.input = new ByteArrayInputStream(input);
         }
 
         @Override
-        public void write(byte[] question) {
-            // It is not interested.
+        public void write(byte[] request) {
+            // The response does not depend on the request.
         }
 
         @Override
         public int read(byte[] into) {
-            if (at == bytes.length) {
-                return -1;
-            }
-            int length = Math.min(Math.min(into.length, bytes.length - at), 1 + random.nextInt(200));
-            System.arraycopy(bytes, at, into, 0, length);
-            at += length;
-            return length;
+            pieceBytes += 11;
+            return input.read(into, 0, Math.min(into.length, pieceBytes));
         }
-    }
-
-    private interface Probe {
-        ProbeResult of(ProbeStream stream) throws IOException;
-    }
-
-    /** Keeps what a real server answers. */
-    private record Recorder(ProbeStream stream, ByteArrayOutputStream answer) implements ProbeStream {
-        @Override
-        public void write(byte[] bytes) throws IOException {
-            stream.write(bytes);
-        }
-
-        @Override
-        public int read(byte[] into) throws IOException {
-            int length = stream.read(into);
-            answer.write(into, 0, Math.max(0, length));
-            return length;
-        }
-    }
-
-    private static byte[] bent(byte[] answer, Random random) {
-        byte[] bytes = answer.clone();
-        if (random.nextInt(6) == 0) {
-            bytes = new byte[random.nextInt(400)];
-            random.nextBytes(bytes);
-        }
-        for (int i = random.nextInt(6); i > 0 && bytes.length > 0; i--) {
-            bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
-        }
-        return bytes;
-    }
-
-    private static void endsWithWords(byte[] answer, Probe probe) {
-        int failures = 0;
-        for (int seed = 0; seed < ROUNDS; seed++) {
-            Random random = new Random(seed);
-            byte[] bytes = bent(answer, random);
-            try {
-                ProbeResult result = probe.of(new Answer(bytes, random));
-                assertTrue(result.detail().length() <= 200, result.detail());
-                failures += result.success() ? 0 : 1;
-            } catch (IOException e) {
-                assertNotNull(e.getMessage(), "seed " + seed);
-                failures++;
-            } catch (RuntimeException e) {
-                throw new AssertionError("seed " + seed, e);
-            }
-        }
-        assertTrue(failures > ROUNDS / 10, "only %d answers were bad enough".formatted(failures));
-    }
-
-    @Test
-    void answersOfGrpc() throws Exception {
-        MonitorCheck.Grpc check = new MonitorCheck.Grpc("", Optional.empty());
-        Server server = NettyServerBuilder.forAddress(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), InsecureServerCredentials.create())
-                .addService(new HealthStatusManager().getHealthService())
-                .build()
-                .start();
-        var answer = new ByteArrayOutputStream();
-        ProbeTarget target = LocalProbes.target(check, server.getPort(), Duration.ofSeconds(20));
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
-            var recorder = new Recorder(new PlainStream(socket, DEADLINE), answer);
-            assertTrue(GrpcProbe.run(recorder, target, check, DEADLINE).success());
-        } finally {
-            server.shutdownNow();
-        }
-        endsWithWords(answer.toByteArray(), stream -> GrpcProbe.run(stream, target, check, DEADLINE));
-        var http = new MonitorCheck.Http(
-                new HttpProbeRequest(HttpMethod.GET, "/", HttpHeaders.NONE),
-                new ExpectedHttpResponse(StatusCodes.SUCCESS, "ready"),
-                Optional.empty());
-        endsWithWords(answer.toByteArray(), stream -> Http2Probe.run(stream, target, http, DEADLINE));
-    }
-
-    @Test
-    void bodiesOfHttp() {
-        MonitorCheck.Http check = new MonitorCheck.Http(
-                new HttpProbeRequest(HttpMethod.GET, "/", HttpHeaders.NONE),
-                new ExpectedHttpResponse(StatusCodes.SUCCESS, "ready"),
-                Optional.empty());
-        ProbeTarget target = LocalProbes.target(check, 80, Duration.ofSeconds(20));
-        String answer = """
-                HTTP/1.1 103 Early Hints
-                Link: <a>
-
-                HTTP/1.1 200 OK
-                Transfer-Encoding: chunked
-
-                4
-                I am
-                6;x=y
-                 ready
-                0
-                Trailer: x
-
-                """.replace("\n", "\r\n");
-        endsWithWords(
-                answer.getBytes(StandardCharsets.US_ASCII), stream -> HttpProbe.run(stream, target, check, DEADLINE));
-    }
-
-    @Test
-    void handshakes() throws Exception {
-        var engines = new TlsEngines();
-        var tls = new ProbeTls(new Trust.AnyCertificate(), "web.example.com");
-        // A ServerHello of TLS 1.2 that chooses a suite, and an alert.
-        byte[] hello = new byte[60];
-        byte[] start = {22, 3, 3, 0, 48, 2, 0, 0, 44, 3, 3};
-        System.arraycopy(start, 0, hello, 0, start.length);
-        hello[44] = (byte) 0xc0;
-        hello[45] = 0x2f;
-        System.arraycopy(new byte[] {21, 3, 3, 0, 2, 2, 40}, 0, hello, 53, 7);
-        endsWithWords(hello, stream -> {
-            TlsStream open = TlsStream.open(stream, engines.engine(tls, Optional.empty()));
-            return new ProbeResult(true, open.version());
-        });
     }
 }

@@ -23,7 +23,6 @@ import io.quorumlb.proto.v1.GossipStamp;
 import io.quorumlb.proto.v1.Health;
 import io.quorumlb.proto.v1.ObservationRecord;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -242,29 +241,5 @@ class GossipCodecTest {
                 String.valueOf(assertThrows(IllegalArgumentException.class, () -> GossipCodec.fromWire(wrong))
                         .getMessage());
         assertTrue(complaint.startsWith(field), complaint);
-    }
-
-    @Test
-    void garbageIsRefusedAndNeverThrowsAnythingElse() {
-        Random random = new Random(1);
-        byte[] good = GossipParts.of(GossipMessages.large(N1, 20))
-                .getFirst()
-                .toWire(CALLER, Duration.ZERO)
-                .toByteArray();
-        List<String> surprises = new ArrayList<>();
-        for (int i = 0; i < 20_000; i++) {
-            byte[] bad = good.clone();
-            for (int flips = random.nextInt(1, 4); flips > 0; flips--) {
-                bad[random.nextInt(bad.length)] = (byte) random.nextInt();
-            }
-            try {
-                GossipCodec.fromWire(GossipRequest.parseFrom(bad));
-            } catch (InvalidProtocolBufferException | IllegalArgumentException _) {
-                // Refused and counted by the door.
-            } catch (RuntimeException e) {
-                surprises.add(e.toString());
-            }
-        }
-        assertEquals(List.of(), surprises);
     }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ManifestReaderTest {
-    private static final String SITE = """
+    static final String SITE = """
             # a comment
             segments:
             - name: p2
@@ -149,7 +149,7 @@ class ManifestReaderTest {
                                 .print(site)));
     }
 
-    private static Message random(Message.Builder message, Random random) {
+    static Message random(Message.Builder message, Random random) {
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             if (field.isRepeated()) {
                 for (int i = random.nextInt(3); i > 0; i--) {
@@ -205,29 +205,5 @@ class ManifestReaderTest {
                         .get(random.nextInt(field.getEnumType().getValues().size()));
             default -> throw new IllegalStateException(field.toString());
         };
-    }
-
-    /** A bent file is read or refused with a line, whatever is bent. */
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
-    void mutatedManifestIsReadOrRejected(long seed) {
-        Random random = new Random(seed);
-        String real = ManifestWriter.write(random(Site.newBuilder(), new Random(seed))) + SITE;
-        for (int i = 0; i < 200; i++) {
-            StringBuilder bent = new StringBuilder(real);
-            for (int changes = random.nextInt(1, 6); changes > 0; changes--) {
-                int at = random.nextInt(bent.length());
-                switch (random.nextInt(3)) {
-                    case 0 -> bent.setCharAt(at, "[]{}:-,&*!|>'\"%@#~ \n\t\u0000\ud800é0a".charAt(random.nextInt(26)));
-                    case 1 -> bent.deleteCharAt(at);
-                    default -> bent.insert(at, bent.substring(at, Math.min(bent.length(), at + random.nextInt(40))));
-                }
-            }
-            try {
-                ManifestReader.read("f", bent.toString());
-            } catch (ManifestException e) {
-                assertTrue(e.errors().getFirst().matches("(?s)f:[0-9]+: .+"), e.getMessage());
-            }
-        }
     }
 }
