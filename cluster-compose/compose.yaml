@@ -41,6 +41,9 @@ x-lab-bridges: &lab-bridges "qlb-uplink:qlb-p2:qlb-p3:qlb-client"
 
 x-member-sysctls: &member-sysctls
   net.ipv4.ip_forward: 0
+  # Direct return: a member that has a VIP must not use it in ARP.
+  net.ipv4.conf.all.arp_ignore: 1
+  net.ipv4.conf.all.arp_announce: 2
   net.ipv4.fib_multipath_use_neigh: 1
   net.ipv4.fib_multipath_hash_policy: 1
   net.ipv6.conf.all.disable_ipv6: 0

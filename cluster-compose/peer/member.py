@@ -19,6 +19,8 @@ PORTS = (8080, 8081, 8090, 8091, 8092, 8100, 8101, 8102, 8103)
 UDP_PORTS = (5353, 5354, 5355)
 QUIET = b"quiet"
 DEAF = "/run/deaf"
+IP_PKTINFO = 8  # the socket module has it from Python 3.12
+PKTINFO_BYTES_MAX = 20
 BACKLOG = 256
 IDLE_SECONDS = 1800
 SLOW_SECONDS_MAX = 3600.0
@@ -79,23 +81,26 @@ def describe(port: int, client: tuple[Any, ...]) -> dict[str, Any]:
     return {"member": NAME, "port": port, "client": "%s:%d" % (host, client[1])}
 
 
-class Echo(asyncio.DatagramProtocol):
-    """Responds to datagrams on one port."""
-
-    def connection_made(self, transport: Any) -> None:
-        self.transport = transport
-
-    def datagram_received(self, data: bytes, client: tuple[Any, ...]) -> None:
+def echo(sock: socket.socket) -> None:
+    """Responds to one datagram from the address that it was sent to, which in a direct pool is the VIP."""
+    try:
+        data, info, _, client = sock.recvmsg(65536, socket.CMSG_SPACE(PKTINFO_BYTES_MAX))
         if data != QUIET:
-            port = self.transport.get_extra_info("sockname")[1]
-            answer = {**describe(port, client), "said": data.decode("latin-1")}
-            self.transport.sendto(json.dumps(answer).encode(), client)
+            answer = {**describe(sock.getsockname()[1], client), "said": data.decode("latin-1")}
+            if sock.family == socket.AF_INET:  # without the interface, so that the routing table selects it
+                info = [(level, kind, bytes(4) + value[4:]) for level, kind, value in info]
+            sock.sendmsg([json.dumps(answer).encode()], info, 0, client)
+    except OSError:
+        return  # a lost datagram
 
 
 def datagram_socket(family: socket.AddressFamily, port: int) -> socket.socket:
-    sock = socket.socket(family, socket.SOCK_DGRAM)
+    sock = socket.socket(family, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK)
     if family == socket.AF_INET6:
         sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 1)
+        sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_RECVPKTINFO, 1)
+    else:
+        sock.setsockopt(socket.IPPROTO_IP, IP_PKTINFO, 1)
     sock.bind(("", port))
     return sock
 
@@ -103,16 +108,16 @@ def datagram_socket(family: socket.AddressFamily, port: int) -> socket.socket:
 async def listen_for_datagrams() -> None:
     """Keeps the UDP ports open, except while DEAF exists: the kernel then sends ICMP port unreachable."""
     loop = asyncio.get_running_loop()
-    transports: list[asyncio.BaseTransport] = []
+    sockets: list[socket.socket] = []
     while True:
         if os.path.exists(DEAF):
-            while transports:
-                transports.pop().close()
-        elif not transports:
-            for port in UDP_PORTS:
-                for family in (socket.AF_INET, socket.AF_INET6):
-                    transport, _ = await loop.create_datagram_endpoint(Echo, sock=datagram_socket(family, port))
-                    transports.append(transport)
+            while sockets:
+                loop.remove_reader(sockets[-1])
+                sockets.pop().close()
+        elif not sockets:
+            sockets = [datagram_socket(family, port) for port in UDP_PORTS for family in (socket.AF_INET, socket.AF_INET6)]
+            for sock in sockets:
+                loop.add_reader(sock, echo, sock)
         await asyncio.sleep(0.2)
 
 
