@@ -12,7 +12,7 @@ comma := ,
 space := $() $()
 selection = $(if $(TESTS),-Dtest='$(subst $(space),$(comma),$(TESTS))' -Dit.test='$(subst $(space),$(comma),$(TESTS))')
 BENCH := verify/benchmarks
-.PHONY: help build dev package test-package install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-dataplane bench-connections bench-api bench-vip chaos soak
+.PHONY: help build dev package test-package install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-dataplane bench-connections bench-api bench-vip chaos soak storms
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -100,5 +100,8 @@ bench-vip: ## measure VIP failover in the running flat lab, beside keepalived wi
 chaos: ## list the faults that can be injected into the running lab
 	@for fault in $$(grep -lsE --exclude=lib.sh "^ *(announce_fault|record) " chaos/*); do sed -n "2,/^[^#]/s/^# //p" $$fault; echo; done
 
-soak: ## ten minutes of traffic with a fault every 20 s (SOAK_SECONDS=n); SEEDS=n simulates n clusters instead
+storms: ## run and check fault storms in both layouts, recreating the lab (as root, three hours); SEEDS, FROM, MINUTES, LAYOUTS, MODES
+	@verify/storm/storms
+
+soak: ## run one fault storm of ten minutes in the running lab (SOAK_SECONDS=n); SEEDS=n simulates n clusters instead
 	@$(if $(SEEDS),verify/simulation/simulate --seeds $(SEEDS) $(if $(FROM),--from $(FROM)),chaos/soak $${SOAK_SECONDS:-600})

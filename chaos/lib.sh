@@ -81,7 +81,8 @@ print_hints() {
   for command in "${hints[@]}"; do echo "check: docker exec quorumlb-$hint_node lbctl $command"; done
 }
 
-# record TARGET PHASE: appends one line to today's history; phase is begin, end or recovered.
+# record TARGET PHASE: appends one line to today's history; phase is begin, active, end or recovered.
+# chaos/storm reads the printed line.
 record() {
   local now
   now=$(date -u +%FT%T.%3NZ)
@@ -102,6 +103,7 @@ during() {
   trap 'exit 143' TERM
   record "$target" begin
   $begin
+  [[ $lasts == 0 ]] || record "$target" active
   sleep "$lasts" &
   wait $! || true
 }

@@ -1,0 +1,192 @@
+package io.quorumlb.storm.run.lab;
+
+import com.google.protobuf.Message;
+import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.DeleteCascadeRequest;
+import io.quorumlb.proto.v1.Forwarding;
+import io.quorumlb.proto.v1.GetClusterStatusRequest;
+import io.quorumlb.proto.v1.GetClusterStatusResponse;
+import io.quorumlb.proto.v1.LinearizableReadResponse;
+import io.quorumlb.proto.v1.ListPoolsRequest;
+import io.quorumlb.proto.v1.ListPoolsResponse;
+import io.quorumlb.proto.v1.ListServicesRequest;
+import io.quorumlb.proto.v1.ListServicesResponse;
+import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.MoveVipRequest;
+import io.quorumlb.proto.v1.ObjectKind;
+import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.ServiceState;
+import io.quorumlb.proto.v1.SetSlotFunctionRequest;
+import io.quorumlb.proto.v1.Site;
+import io.quorumlb.proto.v1.SlotFunction;
+import io.quorumlb.proto.v1.Vip;
+import io.quorumlb.storm.run.api.ApiClient;
+import io.quorumlb.storm.run.api.Cluster;
+import io.quorumlb.storm.run.api.Convergence;
+import io.quorumlb.storm.run.api.Reads;
+import io.quorumlb.storm.run.api.Workload;
+import io.quorumlb.storm.run.plan.Plan;
+import io.quorumlb.storm.run.plan.Service;
+import io.quorumlb.storm.run.record.Poll;
+import io.quorumlb.storm.run.record.Progress;
+import io.quorumlb.storm.run.record.Recorder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Remembers the lab's state, adds the storm's objects, and restores that state afterwards. None of it is recorded. */
+public final class LabSetup {
+    /** Exceeds the checker's convergence bound, so that the history shows a violation of it. */
+    private static final Duration CONVERGENCE = Duration.ofSeconds(90);
+
+    /** The shortest idle timeout that a pool accepts. A handover lasts at least that long. */
+    private static final int IDLE_TIMEOUT_MILLIS = 10_000;
+
+    private static final Duration HANDOVERS_END = Duration.ofSeconds(45);
+
+    private final Shell shell;
+    private final Plan plan;
+    private final Progress progress;
+    private final ApiClient api;
+    private final Convergence convergence;
+    private final Site configuration;
+    private final GetClusterStatusResponse status;
+    private final List<String> serving;
+
+    /**
+     * Waits until the lab has converged, deletes the objects of a killed storm, and remembers the rest.
+     *
+     * @throws IllegalStateException if the lab does not converge
+     */
+    public LabSetup(Shell shell, Cluster cluster, Plan plan, Progress progress) {
+        this.shell = shell;
+        this.plan = plan;
+        this.progress = progress;
+        this.api = new ApiClient(cluster, Recorder.discarding(), plan.seed(), "setup");
+        this.convergence = new Convergence(cluster);
+        Poll.require("the lab has not converged", CONVERGENCE, () -> convergence.problem(List.of()));
+        deleteStormObjects(api);
+        this.configuration = export(api).toBuilder().clearRevision().build();
+        this.status = api.require(GetClusterStatusRequest.getDefaultInstance(), GetClusterStatusResponse.class);
+        this.serving =
+                api
+                        .require(ListServicesRequest.getDefaultInstance(), ListServicesResponse.class)
+                        .getServicesList()
+                        .stream()
+                        .filter(service -> service.getState() == ServiceState.SERVICE_STATE_SERVING)
+                        .map(service -> service.getListener().getName())
+                        .filter(name -> !name.startsWith(Service.PREFIX))
+                        .toList();
+    }
+
+    /** Returns the cluster's slot function before the storm. */
+    public SlotFunction slotFunction() {
+        return status.getSlotFunction();
+    }
+
+    /** Returns the listeners that get the storm's traffic. */
+    public List<Listener> listeners() {
+        return plan.services().stream()
+                .flatMap(service -> service.listeners().stream())
+                .toList();
+    }
+
+    /**
+     * Creates the storm's objects and waits until they serve. The lab's own pools lose their flapping guard and get
+     * short idle timeouts; otherwise their holds would outlast a calm period, and their handovers the storm.
+     */
+    public void prepare() {
+        onDirectMembers("ip address replace VIP dev lo");
+        Site.Builder site = Workload.manifest(plan).toBuilder();
+        for (Pool pool : configuration.getPoolsList()) {
+            site.addPools(pool.toBuilder()
+                    .setGuards(pool.getGuards().toBuilder().setFlapLimit(0))
+                    .setTcpIdleTimeoutMillis(IDLE_TIMEOUT_MILLIS)
+                    .setUdpIdleTimeoutMillis(IDLE_TIMEOUT_MILLIS));
+        }
+        commit(api, ApplyRequest.newBuilder().setSite(site));
+        awaitConvergence();
+    }
+
+    /**
+     * Waits until the cluster has recovered and both the lab's and the storm's listeners serve.
+     *
+     * @throws IllegalStateException if it does not
+     */
+    public void awaitConvergence() {
+        List<String> all = Stream.concat(listeners().stream().map(Listener::getName), serving.stream())
+                .toList();
+        Poll.require("the cluster has not converged", CONVERGENCE, () -> convergence.problem(all));
+    }
+
+    /**
+     * Restores the remembered state, also after a failed {@link #prepare}, and waits until the lab has converged.
+     *
+     * @throws IllegalStateException if that is not possible
+     */
+    public void restore() {
+        deleteStormObjects(api);
+        onDirectMembers("ip address flush dev lo to VIP");
+        GetClusterStatusResponse now =
+                api.require(GetClusterStatusRequest.getDefaultInstance(), GetClusterStatusResponse.class);
+        if (now.getSlotFunction() != slotFunction()) {
+            commit(api, SetSlotFunctionRequest.newBuilder().setSlotFunction(slotFunction()));
+        }
+        Poll.until(HANDOVERS_END, this::runningHandover).ifPresent(progress::print);
+        commit(api, ApplyRequest.newBuilder().setSite(configuration));
+        for (Vip vip : status.getVipsList()) {
+            if (!vip.getOwner().isEmpty() && serving.containsAll(vip.getListenersList())) {
+                var _ = api.require(
+                        MoveVipRequest.newBuilder()
+                                .setAddress(vip.getAddress())
+                                .setNode(vip.getOwner())
+                                .build(),
+                        Message.class);
+            }
+        }
+        Poll.require("the restored lab has not converged", CONVERGENCE, () -> convergence.problem(serving));
+    }
+
+    private Optional<String> runningHandover() {
+        return api.require(ListPoolsRequest.getDefaultInstance(), ListPoolsResponse.class).getHandoversList().stream()
+                .findFirst()
+                .map(handover -> "pool %s still has a handover".formatted(handover.getPool()));
+    }
+
+    /** Runs a command on the members of the direct pool, with the pool's address in place of {@code VIP}. */
+    private void onDirectMembers(String command) {
+        for (Service service : plan.services()) {
+            if (service.mode() == Forwarding.FORWARDING_DIRECT) {
+                String line = command.replace("VIP", service.vip() + (service.ipv6() ? "/128" : "/32"));
+                service.members().forEach(member -> shell.runIn(member, line));
+            }
+        }
+    }
+
+    private static Site export(ApiClient api) {
+        return api.require(Reads.LINEARIZABLE_EXPORT, LinearizableReadResponse.class)
+                .getExport()
+                .getSite();
+    }
+
+    private static void deleteStormObjects(ApiClient api) {
+        Site site = export(api);
+        site.getPoolsList().forEach(pool -> delete(api, ObjectKind.OBJECT_KIND_POOL, pool.getName()));
+        site.getLoadBalancersList().forEach(lb -> delete(api, ObjectKind.OBJECT_KIND_LOAD_BALANCER, lb.getName()));
+        site.getSegmentsList().forEach(segment -> delete(api, ObjectKind.OBJECT_KIND_SEGMENT, segment.getName()));
+    }
+
+    private static void delete(ApiClient api, ObjectKind kind, String name) {
+        if (name.startsWith(Service.PREFIX)) {
+            commit(api, DeleteCascadeRequest.newBuilder().setKind(kind).setName(name));
+        }
+    }
+
+    private static void commit(ApiClient api, Message.Builder request) {
+        var call = api.attempt(request.build(), Duration.ofSeconds(5));
+        if (call.response().isEmpty()) {
+            throw new IllegalStateException(ApiClient.failure(call));
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.quorumlb.storm.run.plan;
+
+import io.quorumlb.proto.v1.Forwarding;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** A network layout of the lab, with the addresses that {@code cluster-compose} gives it. */
+public enum Layout {
+    BGP,
+    FLAT;
+
+    public static final List<String> NODES = List.of("n1", "n2", "n3");
+    public static final List<String> MEMBERS = List.of("be1", "be2", "be3", "be4");
+
+    /** Returns the name in commands and histories. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the forwarding modes that work in this layout. */
+    public List<Forwarding> modes() {
+        return this == BGP
+                ? List.of(Forwarding.FORWARDING_NAT, Forwarding.FORWARDING_SOURCE_NAT, Forwarding.FORWARDING_DIRECT)
+                : List.of(Forwarding.FORWARDING_SOURCE_NAT, Forwarding.FORWARDING_DIRECT);
+    }
+
+    /** Returns the members that a mode can reach. In the flat layout be4 is behind the router. */
+    public List<String> members(Forwarding mode) {
+        return this == FLAT && mode == Forwarding.FORWARDING_DIRECT ? MEMBERS.subList(0, 3) : MEMBERS;
+    }
+
+    /** Returns the name of a member's segment. */
+    public String segment(String member) {
+        return this == FLAT ? "lan" : MEMBERS.indexOf(member) % 2 == 0 ? "p2" : "p3";
+    }
+
+    /** Returns a member's IPv4 address. */
+    public String address(String member) {
+        List<String> addresses = this == BGP
+                ? List.of("10.20.0.2", "10.30.0.2", "10.20.0.3", "10.30.0.3")
+                : List.of("172.30.0.31", "172.30.0.32", "172.30.0.33", "10.30.0.3");
+        return addresses.get(MEMBERS.indexOf(member));
+    }
+
+    /** Returns a member's IPv6 address. */
+    public String address6(String member) {
+        List<String> addresses = this == BGP
+                ? List.of("fd00:20::2", "fd00:30::2", "fd00:20::3", "fd00:30::3")
+                : List.of("fd00:1::31", "fd00:1::32", "fd00:1::33", "fd00:30::3");
+        return addresses.get(MEMBERS.indexOf(member));
+    }
+
+    /** Returns an address in the segment of be1 that no host has. */
+    public String unusedAddress() {
+        return this == BGP ? "10.20.0.99" : "172.30.0.99";
+    }
+
+    /** Returns one of ten IPv4 VIPs that the lab does not use, by an index from 0. */
+    public String vip(int index) {
+        return (this == BGP ? "10.99.0.7" : "172.30.0.7") + index;
+    }
+
+    /** The same for IPv6. */
+    public String vip6(int index) {
+        return (this == BGP ? "fd00:99::7" : "fd00:1::7") + index;
+    }
+
+    /** Returns the host name for each address that a member may have. */
+    public SortedMap<String, String> hosts() {
+        SortedMap<String, String> hosts = new TreeMap<>();
+        for (String member : MEMBERS) {
+            hosts.put(address(member), member);
+            hosts.put(address6(member), member);
+        }
+        hosts.put(unusedAddress(), "unused");
+        return hosts;
+    }
+}

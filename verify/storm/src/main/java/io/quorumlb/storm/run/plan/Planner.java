@@ -1,0 +1,177 @@
+package io.quorumlb.storm.run.plan;
+
+import io.quorumlb.proto.v1.Forwarding;
+import io.quorumlb.proto.v1.OnFailure;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Draws a plan from a seed. Every third round has one action, and the others three to five that overlap. Actions come
+ * from a shuffled deck, so a storm of ten minutes has nearly all of them. A longer plan begins with the shorter one.
+ */
+public final class Planner {
+    private static final int SINGLE_EVERY = 3;
+    private static final int TARGET_ATTEMPTS = 4;
+
+    /** Request IDs are kept for ten minutes of the leader's clock, so a larger step could apply a retry twice. */
+    private static final int CLOCK_AHEAD_SECONDS_MAX = 120;
+
+    /** The time that {@code step-clock} needs to restart a controller before the step. */
+    private static final Duration CLOCK_RESTART = Duration.ofSeconds(12);
+
+    private final Layout layout;
+    private final Dice dice;
+    private final List<Action> deck = new ArrayList<>();
+
+    private Planner(long seed, Layout layout) {
+        this.layout = layout;
+        this.dice = new Dice(seed, "rounds");
+    }
+
+    /**
+     * Returns the plan.
+     *
+     * @param modes the forwarding modes that get traffic; they do not affect the rounds
+     * @param length the plan has rounds until their estimated time reaches this
+     * @throws IllegalArgumentException if the layout does not support a mode
+     */
+    public static Plan plan(long seed, Layout layout, List<Forwarding> modes, Duration length) {
+        var planner = new Planner(seed, layout);
+        List<Round> rounds = new ArrayList<>();
+        Duration planned = Duration.ZERO;
+        while (planned.compareTo(length) < 0) {
+            rounds.add(rounds.size() % SINGLE_EVERY == 1 ? planner.single() : planner.overlapping());
+            planned = planned.plus(rounds.getLast().length());
+        }
+        return new Plan(
+                seed,
+                layout,
+                modes.stream()
+                        .distinct()
+                        .sorted()
+                        .map(mode -> service(seed, layout, mode))
+                        .toList(),
+                rounds);
+    }
+
+    private static Service service(long seed, Layout layout, Forwarding mode) {
+        if (!layout.modes().contains(mode)) {
+            throw new IllegalArgumentException(
+                    "the %s layout does not support the mode %s".formatted(layout.label(), Service.label(mode)));
+        }
+        var dice = new Dice(seed, mode.name());
+        return new Service(
+                layout,
+                mode,
+                dice.percent(30),
+                dice.percent(30) ? OnFailure.ON_FAILURE_DRAIN : OnFailure.ON_FAILURE_RESET);
+    }
+
+    private Round single() {
+        return new Round(List.of(draw(action ->
+                Optional.of(action).filter(Action::affectsTraffic).map(_ -> step(action, Duration.ZERO, 1, 6)))));
+    }
+
+    private Round overlapping() {
+        List<Step> steps = new ArrayList<>();
+        // The first action lasts until all others have begun.
+        steps.add(draw(action -> Optional.of(action)
+                .filter(_ -> action.timing != Action.Timing.INSTANT)
+                .map(_ -> step(action, Duration.ZERO, Layout.NODES.size(), 12))));
+        for (int more = dice.between(2, 4); more > 0; more--) {
+            // Some actions begin together, and some end before the cluster has noticed them.
+            Duration offset = dice.percent(25)
+                    ? steps.getLast().offset()
+                    : dice.millis(0, 80).multipliedBy(100);
+            int shortest = dice.percent(30) ? 1 : 8;
+            steps.add(draw(action -> Stream.generate(() -> step(action, offset, Layout.NODES.size(), shortest))
+                    .limit(TARGET_ATTEMPTS)
+                    .filter(step -> steps.stream().noneMatch(step::conflictsWith))
+                    .findFirst()));
+        }
+        for (Step step : List.copyOf(steps)) {
+            followUp(step).ifPresent(steps::add);
+        }
+        return new Round(steps);
+    }
+
+    /** Returns a second action that chance alone would rarely aim at the same node at the right time. */
+    private Optional<Step> followUp(Step step) {
+        Function<Duration, Duration> after = step.offset()::plus;
+        return switch (step.action()) {
+            // The replicated clock follows the leader's.
+            case STEP_CLOCK ->
+                Optional.of(new Step(
+                        after.apply(CLOCK_RESTART),
+                        Action.TRANSFER_LEADERSHIP,
+                        step.targets(),
+                        List.of(),
+                        Duration.ZERO));
+            // Kills the successor while it starts.
+            case KILL_CONTROLLER ->
+                Optional.of(new Step(
+                        after.apply(dice.millis(20, 60).multipliedBy(100)),
+                        Action.KILL_CONTROLLER,
+                        step.targets(),
+                        List.of(),
+                        Duration.ZERO));
+            default -> Optional.empty();
+        };
+    }
+
+    /** Takes the first action from the deck that yields a step. Adds another deck below it if none does. */
+    private Step draw(Function<Action, Optional<Step>> attempt) {
+        for (int i = 0; ; i++) {
+            if (i == deck.size()) {
+                deck.addAll(dice.shuffle(Stream.of(Action.values())
+                        .filter(action -> action.appliesTo(layout))
+                        .toList()));
+            }
+            Optional<Step> step = attempt.apply(deck.get(i));
+            if (step.isPresent()) {
+                deck.remove(i);
+                return step.get();
+            }
+        }
+    }
+
+    private Step step(Action action, Duration offset, int nodesMax, int shortestSeconds) {
+        List<String> targets = switch (action.targets) {
+            case NONE -> List.of();
+            case MEMBER -> some(Layout.MEMBERS, 1);
+            case MEMBERS -> some(Layout.MEMBERS, dice.between(2, Layout.MEMBERS.size()));
+            case NODE -> some(Layout.NODES, 1);
+            case NODE_PAIR -> some(Layout.NODES, 2);
+            case NODES -> some(Layout.NODES, dice.between(1, nodesMax));
+        };
+        int seconds = action.timing == Action.Timing.INSTANT ? 0 : dice.between(shortestSeconds, shortestSeconds + 8);
+        return new Step(offset, action, targets, options(action), Duration.ofSeconds(seconds));
+    }
+
+    private List<String> some(List<String> hosts, int count) {
+        return dice.shuffle(hosts).stream().limit(count).sorted().toList();
+    }
+
+    private List<String> options(Action action) {
+        return switch (action) {
+            case PARTITION_CONTROL -> List.of("control", direction());
+            case PARTITION_LOG -> List.of("log", direction());
+            case PARTITION_CLIENT -> List.of("client", direction());
+            // A clock is never behind by more than a calm period, so the previous round's certificates are valid.
+            case STEP_CLOCK ->
+                List.of(
+                        dice.percent(60)
+                                ? "+" + dice.between(3, CLOCK_AHEAD_SECONDS_MAX)
+                                : "-" + dice.between(3, (int) Round.CALM.toSeconds()));
+            default -> List.of();
+        };
+    }
+
+    private String direction() {
+        return dice.pick(List.of("both", "both", "in", "out"));
+    }
+}

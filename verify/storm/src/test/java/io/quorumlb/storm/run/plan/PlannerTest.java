@@ -1,0 +1,157 @@
+package io.quorumlb.storm.run.plan;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.proto.v1.Forwarding;
+import io.quorumlb.storm.history.Disruption.Kind;
+import io.quorumlb.testing.Repository;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+final class PlannerTest {
+    /** These scripts add no fault: they run whole experiments. */
+    private static final Set<String> DRIVERS = Set.of("storm", "soak", "kill-controllers");
+
+    private static Plan plan(long seed, Layout layout, int minutes) {
+        return Planner.plan(seed, layout, layout.modes(), Duration.ofMinutes(minutes));
+    }
+
+    private static Stream<Step> steps(Plan plan) {
+        return plan.rounds().stream().flatMap(round -> round.steps().stream());
+    }
+
+    private static List<Round> manyRounds() {
+        return LongStream.range(0, 200)
+                .boxed()
+                .flatMap(seed -> plan(seed, Layout.BGP, 10).rounds().stream())
+                .toList();
+    }
+
+    @Test
+    void seedGivesTheSamePlanInEveryProcess() {
+        assertEquals("""
+                seed 1, layout bgp: 3 rounds in about 2:33
+                pool storm-nat at 10.99.0.70, on failure drain
+                pool storm-source_nat at 10.99.0.71, on failure reset
+                pool storm-direct at 10.99.0.72, on failure reset
+                round 1 at 0:00
+                  + 0.0 s  remove-and-add-node n1 20
+                  + 3.6 s  mass-failure be1 be2 be3 be4 12
+                  + 3.8 s  partition n3 client both 13
+                  + 7.1 s  slow-link be3 4
+                round 2 at 0:59
+                  + 0.0 s  pause-member be3 10
+                round 3 at 1:34
+                  + 0.0 s  replace-node n2 20
+                  + 3.4 s  cut-gossip n1 n3 10
+                  + 6.2 s  renew-certificate n3
+                  + 6.2 s  tamper-flow n1 12
+                  + 6.2 s  maintenance n3 9
+                """, plan(1, Layout.BGP, 2).describe());
+        assertNotEquals(plan(1, Layout.BGP, 2).rounds(), plan(2, Layout.BGP, 2).rounds());
+    }
+
+    @Test
+    void shorterPlanWithFewerModesBeginsLikeTheFullOne() {
+        Plan full = plan(7, Layout.BGP, 10);
+        Plan part = Planner.plan(7, Layout.BGP, List.of(Forwarding.FORWARDING_DIRECT), Duration.ofMinutes(3));
+        assertEquals(full.rounds().subList(0, part.rounds().size()), part.rounds());
+        assertEquals(List.of(full.services().getLast()), part.services());
+        assertTrue(part.length().toSeconds() >= 180 && part.length().toSeconds() < 250, part::describe);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyScriptThatAppliesIsDrawn(Layout layout) throws IOException {
+        Set<String> scripts = new TreeSet<>();
+        try (Stream<Path> files = Files.list(Repository.path("chaos"))) {
+            files.filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+                    .forEach(file -> scripts.add(file.getFileName().toString()));
+        }
+        scripts.removeAll(DRIVERS);
+        if (layout == Layout.FLAT) {
+            scripts.remove("drop-bgp");
+        }
+        assertEquals(
+                scripts,
+                steps(plan(1, layout, 15))
+                        .flatMap(step -> step.action().script().stream())
+                        .collect(Collectors.toCollection(TreeSet::new)),
+                "a new fault script needs a constant in Action");
+    }
+
+    @Test
+    void everyKindOfDisruptionIsDrawn() {
+        // A removal is followed by an addition.
+        Set<Kind> drawn = EnumSet.of(Kind.ADD_NODE);
+        steps(plan(1, Layout.BGP, 15)).forEach(step -> drawn.add(step.action().kind()));
+        assertEquals(EnumSet.allOf(Kind.class), drawn);
+    }
+
+    @Test
+    void everyThirdRoundHasOneFailureAndTheOthersOverlap() {
+        for (long seed = 0; seed < 100; seed++) {
+            List<Round> rounds = plan(seed, Layout.FLAT, 10).rounds();
+            for (int i = 0; i < rounds.size(); i++) {
+                List<Step> steps = rounds.get(i).steps();
+                Step first = steps.getFirst();
+                if (i % 3 == 1) {
+                    assertEquals(1, steps.size(), steps::toString);
+                    assertFalse(first.action() == Action.BLIND_OBSERVER
+                            && first.targets().size() > 1);
+                } else {
+                    assertTrue(steps.size() >= 3, steps::toString);
+                    assertTrue(steps.get(2).offset().compareTo(first.length()) < 0, steps::toString);
+                }
+            }
+        }
+    }
+
+    /** A paused container rejects {@code docker exec}, so the other script could not undo its fault. */
+    @Test
+    void noScriptActsOnAHostThatAnotherPauses() {
+        for (Round round : manyRounds()) {
+            for (Step pause : round.steps()) {
+                if (pause.action() == Action.PAUSE_NODE || pause.action() == Action.PAUSE_MEMBER) {
+                    long users = round.steps().stream()
+                            .filter(step -> step.action().script().isPresent() || changesMembership(step))
+                            .filter(step -> !Collections.disjoint(step.targets(), pause.targets()))
+                            .count();
+                    assertEquals(1, users, round::toString);
+                }
+            }
+        }
+    }
+
+    @Test
+    void roundTakesTheLogOfAtMostOneNode() {
+        for (Round round : manyRounds()) {
+            assertTrue(
+                    round.steps().stream()
+                                    .filter(PlannerTest::changesMembership)
+                                    .count()
+                            <= 1,
+                    round::toString);
+        }
+    }
+
+    private static boolean changesMembership(Step step) {
+        return step.action() == Action.REPLACE_NODE || step.action() == Action.REMOVE_AND_ADD_NODE;
+    }
+}
