@@ -191,6 +191,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             // The remaining input cannot be parsed as a request.
             persistent = false;
             part.completeExceptionally(new IOException(content.decoderResult().cause()));
+            if (awaited == Await.REST || awaited == Await.END) {
+                // The response is already sent, so nothing else would close the connection.
+                timeLeftNanos = LINGER.toNanos();
+                await(context, Await.END);
+            }
         } else if (awaited == Await.BODY) {
             part.complete(BodyPart.of(content));
         } else {

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** Any bytes get well-formed responses without an internal error, and the connection closes when the input ends. */
 class HttpServerFuzzTest extends FuzzTarget {
@@ -34,6 +35,15 @@ class HttpServerFuzzTest extends FuzzTarget {
     @Override
     public List<FuzzCase<?>> cases() {
         return List.of(connection("whole", Integer.MAX_VALUE), connection("pieces", 7));
+    }
+
+    /** Such a connection had no timeout, and held one of the port's connection slots until the node stopped. */
+    @Test
+    void malformedChunkInAnUnreadBodyClosesTheConnection() throws Exception {
+        String rest = " HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n";
+        for (byte[] request : FuzzCase.utf8("POST /ignore" + rest, "POST /{" + rest)) {
+            assertTrue(new Exchange(request, 7).run().startsWith("HTTP/1.1 "));
+        }
     }
 
     private static FuzzCase<String> connection(String name, int pieceBytes) {
