@@ -244,7 +244,10 @@ final class BugInjector {
         return new Flow(flow.key(), flow.cookie(), instructions);
     }
 
-    LogSettings quorum(LogSettings settings) {
+    LogSettings logSettings(LogSettings settings) {
+        if (planted == PlantedBug.ACKNOWLEDGES_BEFORE_SYNC) {
+            return settings.withWaitsForSync(false);
+        }
         return planted == PlantedBug.LOG_WITHOUT_MAJORITY
                 ? settings.withQuorum(voters -> Math.max(1, voters / 2))
                 : settings;

@@ -110,7 +110,9 @@ final class Exclusions {
             } else if (!within(new Condition.WithoutLog(node.id), CATCH_UP)) {
                 withoutLogSince.remove(node.id);
             }
-            note(new Condition.WithoutCopies(node.id), node.ovs.isAltered() || isDisconnected(node));
+            note(
+                    new Condition.WithoutCopies(node.id),
+                    node.ovs.isAltered() || (cutOff.contains(node.id) && isDisconnected(node)));
         }
         note(
                 Condition.Cluster.SECOND_FAILURE,
@@ -125,22 +127,21 @@ final class Exclusions {
 
     private boolean isDisconnected(SimNode node) {
         return world.nodes().stream()
-                        .anyMatch(other ->
-                                !world.lan.connected(node.id, other.id) || !world.lan.connected(other.id, node.id))
-                && world.logLinks.troubledNodes(world.nodes()).contains(node.id);
+                .anyMatch(other -> !world.lan.connected(node.id, other.id) || !world.lan.connected(other.id, node.id));
     }
 
     private void sampleHost(int host) {
         int failing = 0;
         int silent = 0;
+        List<SimNode> voters = world.voters();
         for (SimNode node : world.nodes()) {
             boolean blocked = !node.ovs.carriesOwnTraffic(world.topology.segmentOf(host)) || !node.ovs.forwards();
             var fails = new Condition.ProbeFails(node.id, host);
             var noResponse = new Condition.NoResponse(node.id, host);
             note(fails, blocked || !world.hosts.sound(List.of(node.id), host, world.settings.monitor()));
             note(noResponse, blocked || !world.hosts.responds(node.id, host, world.settings.monitor()));
-            failing += within(fails, EVIDENCE) ? 1 : 0;
-            silent += within(noResponse, EVIDENCE) ? 1 : 0;
+            failing += voters.contains(node) && within(fails, EVIDENCE) ? 1 : 0;
+            silent += voters.contains(node) && within(noResponse, EVIDENCE) ? 1 : 0;
         }
         boolean heldDown = members(committed.model(), host)
                 .anyMatch(member -> committed.heldHealth(member.id()).equals(Optional.of(Health.DOWN)));

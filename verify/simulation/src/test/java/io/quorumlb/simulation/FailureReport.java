@@ -28,7 +28,7 @@ final class FailureReport {
                         first.equals(second) ? result.settings() : "NOT DETERMINISTIC, the second run gave: " + second,
                         result.settings().seed(),
                         result.settings().nodes(),
-                        result.settings().kind() == WorldSettings.Kind.CONNECTIONS ? " --profile connections" : "",
+                        " --profile " + result.settings().profile(),
                         planted == PlantedBug.NOTHING ? "" : " --planted " + planted,
                         last.size(),
                         String.join(System.lineSeparator(), last));

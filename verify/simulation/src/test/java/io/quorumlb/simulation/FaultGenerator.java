@@ -70,8 +70,10 @@ final class FaultGenerator {
         return some;
     }
 
+    /** Half of the faults of a large cluster hit its few voters. */
     private SimNode node() {
-        return dice.pick(world.nodes());
+        return dice.pick(
+                world.settings.voters() < world.settings.nodes() && dice.percent(50) ? world.voters() : world.nodes());
     }
 
     private int host() {
@@ -194,6 +196,20 @@ final class FaultGenerator {
             }
             node.start();
         });
+    }
+
+    /** The controllers of several voters, often all, stop at the same instant; sometimes their switches too. */
+    Fault powerLoss() {
+        boolean all = dice.percent(50);
+        boolean switches = dice.percent(30);
+        List<SimNode> nodes =
+                world.voters().stream().filter(_ -> all || dice.percent(60)).toList();
+        List<Fault> parts = new ArrayList<>(nodes.stream().map(this::kills).toList());
+        nodes.stream().filter(_ -> switches).map(FaultGenerator::switchRestarts).forEach(parts::add);
+        return new Fault(
+                "power loss: " + parts.stream().map(Fault::name).toList(),
+                () -> parts.forEach(part -> part.on().run()),
+                () -> parts.forEach(part -> part.off().run()));
     }
 
     /** Not while others lack their disks: more than a minority of lost disks loses what was committed. */

@@ -49,11 +49,11 @@ final class ForwardingChanges {
         };
     }
 
-    /** Gives each node up to two additional source addresses. An address may move to another node. */
+    /** Gives each of the first nodes up to two additional source addresses. An address may move to another node. */
     Command otherSources(Segment segment) {
         SortedMap<NodeId, SortedSet<IpAddress>> sources = new TreeMap<>();
         int host = 200;
-        for (SimNode node : world.nodes()) {
+        for (SimNode node : world.nodes().stream().limit(15).toList()) {
             for (int count = dice.below(3); count > 0; count--) {
                 sources.computeIfAbsent(node.id, _ -> new TreeSet<>()).add(SimTopology.address(segment.name(), host++));
             }

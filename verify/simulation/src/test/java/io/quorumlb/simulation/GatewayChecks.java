@@ -93,13 +93,16 @@ final class GatewayChecks {
 
     private static SortedSet<IpAddress> answered(SimNode node, Segment segment, List<SimNode> nodes) {
         SortedSet<IpAddress> answered = new TreeSet<>();
+        var responders = node.ovs.flows().stream()
+                .map(flow -> flow.key())
+                .filter(key -> key.priority() == ANSWER_PRIORITY
+                        && is(key.match(), Field.IN_PORT, SimTopology.port(segment.name())))
+                .toList();
         for (NodeId home : nodes.stream().map(other -> other.id).toList()) {
             segment.sourcesOf(home).stream()
-                    .filter(address -> node.ovs.flows().stream()
-                            .anyMatch(flow -> flow.key().priority() == ANSWER_PRIORITY
-                                    && is(flow.key().match(), Field.IN_PORT, SimTopology.port(segment.name()))
-                                    && address instanceof Ipv4Address(int bits)
-                                    && is(flow.key().match(), Field.ARP_TPA, bits & 0xffff_ffffL)))
+                    .filter(address -> responders.stream()
+                            .anyMatch(key -> address instanceof Ipv4Address(int bits)
+                                    && is(key.match(), Field.ARP_TPA, bits & 0xffff_ffffL)))
                     .forEach(answered::add);
         }
         return answered;

@@ -41,6 +41,23 @@ final class Nemesis {
             put(Duration.ofMillis(at), drawn.any(), length());
         }
         maintenance(faults);
+        if (world.settings.syncMax().isPositive()) {
+            for (long count = dice.between(1, 2); count > 0; count--) {
+                world.scheduler.after(dice.between(Duration.ZERO, faults), () -> losePowerDuringWrite(drawn));
+            }
+        }
+    }
+
+    /** A write is unsynced for milliseconds, which a crash at a random time rarely hits. */
+    private void losePowerDuringWrite(FaultGenerator drawn) {
+        if (world.voters().stream().anyMatch(world.log::hasUnsyncedWrites)) {
+            put(
+                    dice.between(Duration.ZERO, world.settings.syncMax().dividedBy(2)),
+                    drawn.powerLoss(),
+                    dice.millis(200, 3_000));
+        } else if (!over) {
+            world.scheduler.after(Duration.ofMillis(2), () -> losePowerDuringWrite(drawn));
+        }
     }
 
     /** Each node fault begins after the tables have recovered from the one before. Members fail independently. */
@@ -83,7 +100,7 @@ final class Nemesis {
      */
     private void oldNews(FaultGenerator drawn, Duration faults) {
         NodeId leader = leader();
-        List<SimNode> dying = world.nodes().stream()
+        List<SimNode> dying = world.voters().stream()
                 .filter(node -> !node.id.equals(leader))
                 .limit(world.majority() - 1L)
                 .toList();
@@ -106,8 +123,9 @@ final class Nemesis {
     List<SimNode> loseMinority() {
         var drawn = new FaultGenerator(world, dice);
         List<SimNode> others = new ArrayList<>(world.nodes());
-        for (int lost = world.majority(); lost < world.nodes().size(); lost++) {
-            SimNode node = dice.pick(others);
+        for (int lost = world.majority(); lost < world.settings.voters(); lost++) {
+            SimNode node =
+                    dice.pick(others.stream().filter(world.voters()::contains).toList());
             others.remove(node);
             put(dice.millis(0, 500), drawn.loses(node), FOR_GOOD);
         }
@@ -142,7 +160,7 @@ final class Nemesis {
 
     /** Some go blind at once, others a little later; each sees again when it will. */
     private void blindMajority(FaultGenerator drawn, Duration faults) {
-        List<SimNode> nodes = new ArrayList<>(world.nodes());
+        List<SimNode> nodes = new ArrayList<>(world.voters());
         for (int i = 0; i < world.majority(); i++) {
             SimNode blind = dice.pick(nodes);
             nodes.remove(blind);

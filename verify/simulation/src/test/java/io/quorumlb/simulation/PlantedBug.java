@@ -70,6 +70,8 @@ enum PlantedBug {
     HALF_A_BUNDLE,
     /** A node of an older version is treated as current. */
     OLD_VERSIONS_PASS_FOR_NEW,
+    /** A replica acknowledges entries and votes before they are on its disk. */
+    ACKNOWLEDGES_BEFORE_SYNC,
     /** The log commits with less than a majority. */
     LOG_WITHOUT_MAJORITY
 }

@@ -12,6 +12,7 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -111,6 +112,15 @@ class PlantedBugsTest {
                 planted,
                 from,
                 EnumSet.of(Invariant.ESTABLISHED_CONNECTIONS_SURVIVE));
+    }
+
+    @Test
+    void acknowledgingBeforeTheSyncLosesACommittedEntry() {
+        requireFound(
+                seed -> WorldSettings.withPowerLosses(seed, 3),
+                PlantedBug.ACKNOWLEDGES_BEFORE_SYNC,
+                1,
+                EnumSet.of(Invariant.ONE_HISTORY, Invariant.ACKNOWLEDGED_WRITE_SURVIVES));
     }
 
     private static void requireFound(

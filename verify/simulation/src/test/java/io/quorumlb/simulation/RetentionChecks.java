@@ -69,7 +69,7 @@ final class RetentionChecks {
     }
 
     private void requireSilence(SimNode leader, int member, Command.CommitGeneration command) {
-        List<NodeId> witnesses = world.nodes().stream()
+        List<NodeId> witnesses = world.voters().stream()
                 .filter(node -> silentAt.getOrDefault(node.id, new TreeMap<>()).getOrDefault(member, Long.MIN_VALUE)
                         >= node.now().nanos() - oldest.toNanos())
                 .map(node -> node.id)

@@ -49,7 +49,9 @@ final class SimEffectPerformer {
 
     static NodeSettings settings(World world, NodeId self, long incarnation, int featureLevel) {
         SimTopology topology = world.topology;
-        List<NodeId> nodes = SimTopology.nodes(world.settings.nodes());
+        // The configuration of a node that joined later names the founders and itself.
+        var nodes = new TreeSet<>(SimTopology.nodes(world.settings.voters()));
+        nodes.add(self);
         SortedMap<String, Attachment> segments = new TreeMap<>();
         topology.segments().forEach(name -> segments.put(name, topology.attachment(name)));
         SortedMap<NodeId, Ipv4Address> addresses = new TreeMap<>();
@@ -57,7 +59,7 @@ final class SimEffectPerformer {
         return new NodeSettings(
                         "sim",
                         self,
-                        new TreeSet<>(nodes),
+                        nodes,
                         incarnation,
                         topology.attachment(topology.uplink()),
                         new TreeMap<>(Map.of(IpFamily.IPV4, topology.router())),
@@ -86,8 +88,7 @@ final class SimEffectPerformer {
         switch (effect) {
             case NodeEffect.Probe(ProbeTarget target) -> probe(target);
             // A node that was added and never started receives nothing.
-            case NodeEffect.Gossip(NodeId to, var message) ->
-                world.nodes().stream().filter(peer -> peer.id.equals(to)).forEach(peer -> gossip(peer, message));
+            case NodeEffect.Gossip(NodeId to, var message) -> world.find(to).ifPresent(peer -> gossip(peer, message));
             case NodeEffect.Propose(var command) -> propose(command);
             case NodeEffect.ReadBarrier _ -> barrier();
             case NodeEffect.TransferLeadership(var to, String _) -> {

@@ -190,8 +190,7 @@ final class SimLan {
     /** Returns the node with the MAC address on the network that a port leads to. */
     Optional<SimNode> nodeAt(int port, MacAddress mac) {
         return SimTopology.networkAt(port)
-                .flatMap(network -> world.nodes().stream()
-                        .filter(node -> SimTopology.ownMac(node.id, network).equals(mac))
-                        .findFirst());
+                .flatMap(network -> world.find(new NodeId("n" + (mac.value() & 0xff)))
+                        .filter(node -> SimTopology.ownMac(node.id, network).equals(mac)));
     }
 }

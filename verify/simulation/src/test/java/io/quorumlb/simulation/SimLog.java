@@ -18,6 +18,7 @@ final class SimLog {
     private final World world;
     private final SimulatedLog model;
     private final SortedMap<NodeId, ReplicatedLog> open = new TreeMap<>();
+    private int crashesWithLoss;
 
     SimLog(World world, SeededRandom dice) {
         this.world = world;
@@ -25,14 +26,16 @@ final class SimLog {
                 .with()
                 .snapshotEntries(SNAPSHOT_ENTRIES)
                 .keptEntries(KEPT_ENTRIES)
+                .syncMax(world.settings.syncMax())
                 .applier((state, command) -> world.checks.apply(state, command))
                 .build();
         this.model = new SimulatedLog(
                 new TreeSet<>(SimTopology.nodes(world.settings.nodes())),
+                new TreeSet<>(SimTopology.nodes(world.settings.voters())),
                 dice.between(0, Integer.MAX_VALUE),
                 world.scheduler,
                 (from, to) -> world.logLinks.delays(from, to).stream().findFirst(),
-                world.mischief.quorum(product));
+                world.mischief.logSettings(product));
     }
 
     /** Returns the log as the node's running controller uses it. */
@@ -55,7 +58,20 @@ final class SimLog {
 
     void stop(SimNode node) {
         changed();
+        if (hasUnsyncedWrites(node)) {
+            crashesWithLoss++;
+            world.note(node, () -> "loses unsynced writes");
+        }
         model.kill(node.id);
+    }
+
+    boolean hasUnsyncedWrites(SimNode node) {
+        return model.hasUnsyncedWrites(node.id);
+    }
+
+    /** Returns the number of crashes that lost a write. */
+    int crashesWithLoss() {
+        return crashesWithLoss;
     }
 
     void freeze(SimNode node) {
@@ -73,9 +89,9 @@ final class SimLog {
         model.wipe(node.id);
     }
 
-    /** Returns true if every node may vote: none has lost its disk and is not readmitted yet. */
+    /** Returns true if every voter may vote: none has lost its disk and is not readmitted yet. */
     boolean allVote() {
-        return world.nodes().stream().allMatch(node -> model.voting(node.id));
+        return world.voters().stream().allMatch(node -> model.voting(node.id));
     }
 
     /** Returns how many entries are committed, applied or not. */

@@ -18,9 +18,11 @@ import java.util.function.UnaryOperator;
 /** One node: the real core with its inbox and loop. Faults can stop, pause and restart it. */
 final class SimNode {
     /** As in the node's inbox: what is refused is asked for again. */
-    private static final int GOSSIP_WAITING_MAX = 256;
+    private static final int GOSSIP_WAITING_PER_PEER = 64;
 
-    private static final Duration HANDLING = Duration.ofNanos(300_000);
+    /** The delay of a step. Events that arrive meanwhile share it, and a step takes longer with more nodes. */
+    private static final Duration HANDLING_PER_FIVE_NODES = Duration.ofNanos(300_000);
+
     private static final Duration PAUSE = Duration.ofSeconds(1);
     /** After a disturbance a node needs so long to prove its tables and be announced again. */
     private static final Duration SETTLED = Duration.ofSeconds(12);
@@ -167,7 +169,8 @@ final class SimNode {
         if (toLife != life || stopped > 0) {
             return;
         }
-        if (event instanceof NodeEvent.GossipReceived && gossipWaiting++ >= GOSSIP_WAITING_MAX) {
+        if (event instanceof NodeEvent.GossipReceived
+                && gossipWaiting++ >= GOSSIP_WAITING_PER_PEER * Math.max(4, world.settings.nodes() - 1)) {
             gossipWaiting--;
             return;
         }
@@ -178,7 +181,7 @@ final class SimNode {
     private void wake() {
         if (!stepPlanned && acting()) {
             stepPlanned = true;
-            world.scheduler.after(HANDLING, () -> {
+            world.scheduler.after(HANDLING_PER_FIVE_NODES.multipliedBy(Math.ceilDiv(world.settings.nodes(), 5)), () -> {
                 stepPlanned = false;
                 step();
             });

@@ -41,6 +41,9 @@ final class SimTopology {
     static final MacAddress ROUTER_MAC = MacAddress.parse("02:00:00:00:aa:01");
     static final int MEMBER_PORT = 8080;
 
+    /** The number of nodes whose addresses fit between those of the hosts and VIPs. Further nodes need a /22. */
+    private static final int LOW_NODES = 9;
+
     private static final int SYN = 0x02;
     private static final String UPLINK = "uplink";
     private static final List<String> NETWORKS = List.of(UPLINK, "p2", "p3");
@@ -144,7 +147,11 @@ final class SimTopology {
 
     /** Returns the node's own address on a network. */
     static Ipv4Address own(NodeId node, String network) {
-        return address(network, 10 + number(node));
+        return number(node) <= LOW_NODES ? address(network, 10 + number(node)) : address(network, 256 + number(node));
+    }
+
+    private static Ipv4Address gateway(NodeId node, String network) {
+        return address(network, number(node) <= LOW_NODES ? 250 - number(node) : 512 + number(node));
     }
 
     /** Returns the address at which the other nodes reach a node. */
@@ -157,7 +164,7 @@ final class SimTopology {
     }
 
     static Ipv4Address address(String network, int host) {
-        return Ipv4Address.parse("10.%d.0.%d".formatted(octet(network), host));
+        return Ipv4Address.parse("10.%d.%d.%d".formatted(octet(network), host / 256, host % 256));
     }
 
     private static int octet(String network) {
@@ -247,8 +254,9 @@ final class SimTopology {
 
     private Segment segment(String name) {
         SortedMap<NodeId, IpAddress> gateways = new TreeMap<>();
-        nodes(settings.nodes()).forEach(node -> gateways.put(node, address(name, 250 - number(node))));
-        var network = new Segment.Network(new IpPrefix(address(name, 0), 24), gateways);
+        nodes(settings.nodes()).forEach(node -> gateways.put(node, gateway(node, name)));
+        var network =
+                new Segment.Network(new IpPrefix(address(name, 0), settings.nodes() <= LOW_NODES ? 24 : 22), gateways);
         return new Segment(0, name, List.of(plan.flat() ? network.withRouter(Optional.of(router())) : network));
     }
 

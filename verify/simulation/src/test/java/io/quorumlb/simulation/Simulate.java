@@ -2,19 +2,23 @@ package io.quorumlb.simulation;
 
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
 
 /**
  * The simulation's command line. {@code SEED [--nodes N] [--planted FAULT]} prints the transcript of one run, and
- * {@code --seeds COUNT [--from SEED] [--nodes N]} runs many seeds and reports the failures.
+ * {@code --seeds COUNT [--from SEED] [--nodes N]} runs many seeds and reports the failures. {@code --minutes M} runs
+ * fresh seeds for a time, and {@code --load N,...} measures the gossip and probes of clusters of these sizes.
  */
 final class Simulate {
     private static final long REPORT_EVERY_NANOS = 2_000_000_000L;
     private static final int TRANSCRIPTS_MAX = 3;
+    private static final int NODES_MAX = 100;
 
     private final PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
     private final SortedMap<String, String> options = new TreeMap<>();
@@ -40,6 +44,12 @@ final class Simulate {
                     options.put("seed", args[i]);
                 }
             }
+            if (options.containsKey("--load")) {
+                return load();
+            }
+            if (options.containsKey("--minutes")) {
+                return timed();
+            }
             if (options.containsKey("--seeds")) {
                 return many();
             }
@@ -50,7 +60,8 @@ final class Simulate {
             System.err.println("invalid arguments: " + e.getMessage());
         }
         System.err.println(
-                "usage: simulate (SEED [--clients api] [--transcript brief] | --seeds COUNT [--from SEED] [--reports N]) [--nodes N] [--profile connections] [--planted FAULT]");
+                "usage: simulate (SEED [--clients api] [--transcript brief] | (--seeds COUNT | --minutes M) [--from SEED] [--reports N]) [--nodes N] [--profile any|connections|power-loss|large] [--planted FAULT]");
+        System.err.println("       simulate --load NODES,... [--voters N]");
         return 64;
     }
 
@@ -74,8 +85,52 @@ final class Simulate {
         return switch (options.getOrDefault("--profile", "any")) {
             case "any" -> WorldSettings.drawn(seed, nodes);
             case "connections" -> WorldSettings.withConnections(seed, nodes);
-            default -> throw new IllegalArgumentException("--profile must be any or connections");
+            case "power-loss" -> WorldSettings.withPowerLosses(seed, nodes);
+            case "large" -> WorldSettings.withNonVoters(seed, nodes);
+            default -> throw new IllegalArgumentException("--profile must be any, connections, power-loss or large");
         };
+    }
+
+    /** Returns the cluster size that the options ask for. */
+    private int nodes(int otherwise) {
+        long nodes = number("--nodes", "large".equals(options.get("--profile")) ? NODES_MAX : otherwise);
+        if (nodes < 1 || nodes > NODES_MAX) {
+            throw new IllegalArgumentException("--nodes must be 1..%d".formatted(NODES_MAX));
+        }
+        return (int) nodes;
+    }
+
+    private int load() {
+        for (String size : options.getOrDefault("--load", "").split(",", -1)) {
+            int nodes = Integer.parseInt(size);
+            int voters = (int) Math.min(nodes, number("--voters", WorldSettings.VOTERS_MAX));
+            World world = Simulation.converged(WorldSettings.measured(nodes, voters));
+            world.run(Duration.ofSeconds(2));
+            out.printf("%d nodes, %d voters, idle: %s%n", nodes, voters, world.load.measure());
+            new FaultGenerator(world, new SeededRandom(1)).dead(1).on().run();
+            out.printf("%d nodes, %d voters, a member fails: %s%n", nodes, voters, world.load.measure());
+        }
+        return 0;
+    }
+
+    /** Starts seeds until the time is up. The first one comes from the clock, so that every run covers new ones. */
+    private int timed() {
+        double minutes = Double.parseDouble(options.getOrDefault("--minutes", ""));
+        if (!(minutes > 0)) {
+            throw new IllegalArgumentException("--minutes must be positive");
+        }
+        options.putIfAbsent("--profile", "power-loss");
+        long from = number("--from", System.currentTimeMillis());
+        long end = System.nanoTime() + (long) (minutes * 60e9);
+        out.printf("seeds from %d%n", from);
+        var progress = new Progress(_ -> Math.max(0, end - System.nanoTime()) / 1e9);
+        return report(SeedRunner.run(
+                from,
+                Integer.MAX_VALUE,
+                seed -> settings(seed, nodes(seed % 5 == 0 ? 5 : 3)),
+                planted(),
+                progress::ended,
+                _ -> System.nanoTime() - end >= 0));
     }
 
     private Transcript transcript() {
@@ -87,7 +142,7 @@ final class Simulate {
     }
 
     private int one() {
-        var settings = settings(number("seed", 1), (int) number("--nodes", 3));
+        var settings = settings(number("seed", 1), nodes(3));
         var result = Simulation.run(settings, planted(), transcript(), clients());
         out.println(FailureReport.line(result));
         return result.violation().isPresent() ? 1 : 0;
@@ -97,13 +152,15 @@ final class Simulate {
     private int many() {
         int count = (int) number("--seeds", 100);
         long from = number("--from", 1);
-        List<Simulation.Result> failed = new ArrayList<>();
-        if (options.containsKey("--nodes")) {
-            failed.addAll(part(from, count, (int) number("--nodes", 3)));
-        } else {
-            failed.addAll(part(from, count - count / 5, 3));
-            failed.addAll(part(from, count / 5, 5));
-        }
+        List<Simulation.Result> results = new ArrayList<>(part(from, count - count / 5, nodes(3)));
+        results.addAll(part(nodes(3) == nodes(5) ? from + count - count / 5 : from, count / 5, nodes(5)));
+        return report(results);
+    }
+
+    private int report(List<Simulation.Result> results) {
+        List<Simulation.Result> failed = results.stream()
+                .filter(result -> result.violation().isPresent())
+                .toList();
         failed.stream()
                 .limit(number("--reports", TRANSCRIPTS_MAX))
                 .forEach(result -> out.println(FailureReport.text(result, planted())));
@@ -111,26 +168,23 @@ final class Simulate {
         out.println("connections: " + connections);
         out.printf(
                 Locale.ROOT,
-                "%d generations, %d acknowledged writes, longest convergence %d ms%n",
+                "%d generations, %d acknowledged writes, %d crashes lost unsynced writes, longest convergence %d ms%n",
                 generations,
                 acknowledged,
+                results.stream().mapToLong(Simulation.Result::crashesWithLoss).sum(),
                 longestConvergence);
-        out.printf(Locale.ROOT, "%d seeds, %d failed%n", count, failed.size());
+        out.printf(Locale.ROOT, "%d seeds, %d failed%n", results.size(), failed.size());
         return failed.isEmpty() ? 0 : 1;
     }
 
     private List<Simulation.Result> part(long from, int count, int nodes) {
-        var progress = new Progress(count, nodes);
-        return SeedRunner.run(from, count, seed -> settings(seed, nodes), planted(), progress::ended, _ -> false)
-                .stream()
-                .filter(result -> result.violation().isPresent())
-                .toList();
+        var progress = new Progress(done -> done.seconds() / done.ended * (count - done.ended));
+        return SeedRunner.run(from, count, seed -> settings(seed, nodes), planted(), progress::ended, _ -> false);
     }
 
     /** Counts and tells how far it is. */
     private final class Progress {
-        private final int count;
-        private final int nodes;
+        private final ToDoubleFunction<Progress> secondsLeft;
         private final long start = System.nanoTime();
         private long told = start;
         private int ended;
@@ -138,9 +192,12 @@ final class Simulate {
         private long events;
         private double virtualSeconds;
 
-        Progress(int count, int nodes) {
-            this.count = count;
-            this.nodes = nodes;
+        Progress(ToDoubleFunction<Progress> secondsLeft) {
+            this.secondsLeft = secondsLeft;
+        }
+
+        double seconds() {
+            return (System.nanoTime() - start) / 1e9;
         }
 
         synchronized void ended(Simulation.Result result) {
@@ -158,18 +215,16 @@ final class Simulate {
                 out.println("FAILED " + FailureReport.line(result));
             }
             long now = System.nanoTime();
-            if (now - told > REPORT_EVERY_NANOS || ended == count) {
+            if (now - told > REPORT_EVERY_NANOS || secondsLeft.applyAsDouble(this) == 0) {
                 told = now;
-                double seconds = (now - start) / 1e9;
+                double seconds = seconds();
                 out.printf(
                         Locale.ROOT,
-                        "%d nodes: %d of %d seeds, %d failed, %.0f s, %.0f s to go; %.1f M events, %.0f x real time%n",
-                        nodes,
+                        "%d seeds, %d failed, %.0f s, %.0f s to go; %.1f M events, %.0f x real time%n",
                         ended,
-                        count,
                         failed,
                         seconds,
-                        seconds / ended * (count - ended),
+                        secondsLeft.applyAsDouble(this),
                         events / 1e6,
                         virtualSeconds / seconds);
             }

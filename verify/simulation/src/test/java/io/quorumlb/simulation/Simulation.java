@@ -2,15 +2,20 @@ package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.FeatureLevel;
+import io.quorumlb.consensus.model.VotingRole;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Runs one seed: start, configure, faults, heal, converge. */
 final class Simulation {
@@ -31,6 +36,7 @@ final class Simulation {
      * @param convergence from the last healing to convergence
      * @param generations committed
      * @param acknowledged writes
+     * @param crashesWithLoss the number of crashes that lost unsynced writes
      * @param said how often each kind of event was told to operators, by its code
      * @param connections the number of connections by outcome, see {@link ConnectionTraffic}
      */
@@ -42,6 +48,7 @@ final class Simulation {
             Duration convergence,
             long generations,
             int acknowledged,
+            int crashesWithLoss,
             SortedMap<String, Integer> said,
             SortedMap<String, Integer> connections) {
         /** Returns the number of connections by outcome in several runs. */
@@ -98,19 +105,51 @@ final class Simulation {
                         .mapToLong(history -> history.getLast().number())
                         .sum(),
                 simulation.operators.acknowledged(),
+                world.log.crashesWithLoss(),
                 world.said(),
                 simulation.traffic.counts());
     }
 
-    private void run(Clients clients) {
+    /** Returns a converged world without faults. */
+    static World converged(WorldSettings settings) {
+        var simulation = new Simulation(settings, PlantedBug.NOTHING, Transcript.none());
+        simulation.setUp();
+        return simulation.world;
+    }
+
+    private void setUp() {
         world.note(() -> world.settings.toString());
-        for (SimNode node : world.nodes()) {
+        for (SimNode node : world.voters()) {
             world.scheduler.after(dice.millis(0, 400), node::start);
+        }
+        if (world.settings.voters() < world.settings.nodes()) {
+            addNonVoters();
         }
         configure(new ArrayDeque<>(world.topology.configuration()));
         convergeWithin(SETUP_MAX);
         world.checks.setUp();
         watchService();
+    }
+
+    /** Adds the non-voters as {@code node add} does, once the voters have committed their membership. */
+    private void addNonVoters() {
+        await(() -> !world.checks.canon.latest().nodes().members().isEmpty(), () -> "the membership is not committed");
+        List<SimNode> added = new ArrayList<>(world.nodes());
+        added.removeAll(world.voters());
+        commitAll(added.stream()
+                .<Command>map(node -> new Command.SetNode(
+                        Optional.empty(),
+                        new ClusterNode(
+                                node.id,
+                                world.topology.clusterAddress(node.id),
+                                VotingRole.NON_VOTER,
+                                node.state().settings().disk())))
+                .toList());
+        added.forEach(node -> world.scheduler.after(dice.millis(0, 400), node::start));
+    }
+
+    private void run(Clients clients) {
+        setUp();
         if (world.settings.kind() == WorldSettings.Kind.CONNECTIONS) {
             carryConnections();
             return;
@@ -160,16 +199,24 @@ final class Simulation {
     }
 
     private void configureAndConverge(List<Command> commands) {
+        commitAll(commands);
+        convergence = convergeForGood(ConvergenceBound.of(world.settings));
+    }
+
+    private void commitAll(List<Command> commands) {
         Queue<Command> left = new ArrayDeque<>(commands);
         configure(left);
+        await(left::isEmpty, () -> "not accepted: " + left.peek());
+    }
+
+    private void await(BooleanSupplier condition, Supplier<String> otherwise) {
         long end = world.now() + SETUP_MAX.toNanos();
-        while (!left.isEmpty()) {
+        while (!condition.getAsBoolean()) {
             if (world.now() > end) {
-                throw new InvariantViolation(Invariant.CONVERGES_WITHIN_BOUND, "not accepted: " + left.peek());
+                throw new InvariantViolation(Invariant.CONVERGES_WITHIN_BOUND, otherwise.get());
             }
             world.run(LOOKS_EVERY);
         }
-        convergence = convergeForGood(ConvergenceBound.of(world.settings));
     }
 
     private void moveVip() {
@@ -271,7 +318,7 @@ final class Simulation {
         if (command == null) {
             return;
         }
-        SimNode node = dice.pick(world.nodes());
+        SimNode node = dice.pick(world.voters());
         if (!node.running()) {
             world.scheduler.after(Duration.ofMillis(100), () -> configure(left));
             return;

@@ -71,16 +71,16 @@ final class VerdictChecks {
 
     private void require(SimNode leader, Member member, Health health) {
         Duration oldest = oldest();
-        SortedSet<NodeId> voters = book.voters(member.id(), health, world.nodes(), oldest);
+        SortedSet<NodeId> voters = book.voters(member.id(), health, world.voters(), oldest);
         if (voters.size() < world.majority()) {
             throw new InvariantViolation(
                     voters.size() == 1 ? Invariant.BLIND_OBSERVER_CHANGES_NOTHING : Invariant.VERDICT_BY_MAJORITY,
-                    "%s proposes %s %s, but of %d nodes only %s observed that within %d ms"
+                    "%s proposes %s %s, but of %d voters only %s observed that within %d ms"
                             .formatted(
                                     leader.id,
                                     member.name(),
                                     health,
-                                    world.settings.nodes(),
+                                    world.settings.voters(),
                                     voters,
                                     oldest.toMillis()));
         }
@@ -95,6 +95,6 @@ final class VerdictChecks {
         Duration limit = monitor.interval().multipliedBy(3);
         limit = limit.compareTo(FRESH_MIN) < 0 ? FRESH_MIN : limit;
         Duration perHop = SimNetwork.DELAY_MAX.plus(world.settings.tick().multipliedBy(2));
-        return limit.plus(limit.dividedBy(50)).plus(perHop.multipliedBy(world.settings.nodes() - 1L));
+        return limit.plus(limit.dividedBy(50)).plus(perHop.multipliedBy(world.settings.voters() - 1L));
     }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -30,6 +31,7 @@ final class World {
     final BugInjector mischief;
     final SimLog log;
     final InvariantChecker checks;
+    final LoadMeasurement load = new LoadMeasurement(this);
     private final Transcript transcript;
     private final Deque<Stall> stalls = new ArrayDeque<>();
     private final SortedMap<String, Integer> said = new TreeMap<>();
@@ -64,6 +66,15 @@ final class World {
         return Collections.unmodifiableList(new ArrayList<>(nodes.values()));
     }
 
+    List<SimNode> voters() {
+        return SimTopology.nodes(settings.voters()).stream().map(this::node).toList();
+    }
+
+    /** Returns the node with an ID; empty for one that was added and never started. */
+    Optional<SimNode> find(NodeId id) {
+        return Optional.ofNullable(nodes.get(id));
+    }
+
     SimNode node(NodeId id) {
         SimNode node = nodes.get(id);
         if (node == null) {
@@ -73,7 +84,7 @@ final class World {
     }
 
     int majority() {
-        return nodes.size() / 2 + 1;
+        return settings.voters() / 2 + 1;
     }
 
     long now() {
@@ -107,9 +118,10 @@ final class World {
 
     /** Returns true if some node could commit now: it acts and exchanges log messages with enough others that act. */
     boolean majorityCanTalk() {
-        return nodes.values().stream()
+        List<SimNode> voters = voters();
+        return voters.stream()
                 .filter(SimNode::acting)
-                .anyMatch(leader -> nodes.values().stream()
+                .anyMatch(leader -> voters.stream()
                                 .filter(SimNode::acting)
                                 .filter(other -> other == leader
                                         || (!logLinks.cut(leader.id, other.id) && !logLinks.cut(other.id, leader.id)))
@@ -138,6 +150,7 @@ final class World {
         if (effect instanceof NodeEffect.LogEvent say) {
             said.merge(say.code(), 1, Integer::sum);
         }
+        load.count(node, effect);
         transcript.effect(now(), node, effect);
     }
 }

@@ -39,6 +39,8 @@ import java.util.OptionalInt;
  * @param oldLevel the feature level of that release
  * @param load the target of the writes in a run of kind {@link Kind#WRITE_LOAD}
  * @param network the links, the announcement of the VIP and the forwarding modes
+ * @param voters the number of nodes that vote, from n1 on
+ * @param syncMax the longest time until a write to the Raft log is durable; if positive, power losses are among the faults
  */
 record WorldSettings(
         long seed,
@@ -58,8 +60,11 @@ record WorldSettings(
         int old,
         int oldLevel,
         WriteLoad.Target load,
-        NetworkPlan network) {
+        NetworkPlan network,
+        int voters,
+        Duration syncMax) {
     static final int HOSTS_MAX = 8;
+    static final int VOTERS_MAX = 5;
 
     private static final List<Kind> KINDS = kinds();
 
@@ -129,7 +134,9 @@ record WorldSettings(
                 old,
                 versions.percent(35) ? 0 : FeatureLevel.known() - 1,
                 load.pick(List.of(WriteLoad.Target.values())),
-                old > 0 ? NetworkPlan.DEDICATED_NAT : NetworkPlan.drawn(new SeededRandom(seed).fork("network")));
+                old > 0 ? NetworkPlan.DEDICATED_NAT : NetworkPlan.drawn(new SeededRandom(seed).fork("network")),
+                nodes,
+                Duration.ZERO);
     }
 
     /** Returns the pool's initial setting. Earlier releases have only the default. */
@@ -157,7 +164,9 @@ record WorldSettings(
                 other.equals(NetworkPlan.DEDICATED_NAT) ? old : 0,
                 oldLevel,
                 load,
-                other);
+                other,
+                voters,
+                syncMax);
     }
 
     /** Returns the same world with steady writes in place of its faults, in a cluster that stays at a feature level. */
@@ -180,7 +189,9 @@ record WorldSettings(
                 featureLevel < FeatureLevel.known() ? 1 : 0,
                 featureLevel,
                 target,
-                NetworkPlan.DEDICATED_NAT);
+                NetworkPlan.DEDICATED_NAT,
+                voters,
+                syncMax);
     }
 
     /** Returns a world of kind {@link Kind#CONNECTIONS}. Every tenth seed lasts longer than five minutes. */
@@ -206,7 +217,102 @@ record WorldSettings(
                 0,
                 usual.oldLevel,
                 usual.load,
-                network);
+                network,
+                nodes,
+                Duration.ZERO);
+    }
+
+    /** Returns a usual world in which crashes lose unsynced writes. The bound for write load assumes no disk delay. */
+    static WorldSettings withPowerLosses(long seed, int nodes) {
+        WorldSettings usual = drawn(seed, nodes);
+        return new WorldSettings(
+                seed,
+                nodes,
+                usual.members,
+                usual.algorithm,
+                usual.slots,
+                usual.monitor,
+                usual.guards,
+                usual.tick,
+                usual.electionMin,
+                usual.electionMax,
+                usual.faults,
+                usual.kind,
+                usual.whenEmpty,
+                usual.minEligible,
+                usual.old,
+                usual.oldLevel,
+                usual.load,
+                usual.network,
+                nodes,
+                usual.kind == Kind.WRITE_LOAD
+                        ? Duration.ZERO
+                        : new SeededRandom(seed).fork("disks").millis(5, 40));
+    }
+
+    /** Returns a world of five voters, with power losses, in which all further nodes are non-voters. */
+    static WorldSettings withNonVoters(long seed, int nodes) {
+        int voters = Math.min(nodes, VOTERS_MAX);
+        WorldSettings usual = withPowerLosses(seed, voters);
+        // The first release has no non-voters, and the second at most 16 nodes.
+        int old = nodes <= 16 && usual.oldLevel > 0 ? usual.old : 0;
+        return new WorldSettings(
+                seed,
+                nodes,
+                usual.members,
+                usual.algorithm,
+                usual.slots,
+                usual.monitor,
+                usual.guards,
+                Duration.ofMillis(60),
+                usual.electionMin,
+                usual.electionMax,
+                Collections.min(List.of(usual.faults, Duration.ofSeconds(12))),
+                usual.kind,
+                usual.whenEmpty,
+                usual.minEligible,
+                old,
+                usual.oldLevel,
+                usual.load,
+                usual.network,
+                voters,
+                usual.syncMax);
+    }
+
+    /** Returns the fixed world of {@link LoadMeasurement}: eight members in two segments, probed every second. */
+    static WorldSettings measured(int nodes, int voters) {
+        return new WorldSettings(
+                1,
+                nodes,
+                HOSTS_MAX,
+                HashAlgoVersion.V2,
+                256,
+                monitor(Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3),
+                guards(Kind.MINORITY_LOST, new SeededRandom(1)),
+                Duration.ofMillis(40),
+                Duration.ofMillis(300),
+                Duration.ofMillis(600),
+                Duration.ZERO,
+                Kind.MINORITY_LOST,
+                new EmptyPolicy.Drop(),
+                1,
+                0,
+                1,
+                WriteLoad.Target.values()[0],
+                NetworkPlan.DEDICATED_NAT,
+                voters,
+                Duration.ZERO);
+    }
+
+    /** Returns the value of {@code --profile} that draws this world. */
+    String profile() {
+        if (kind == Kind.CONNECTIONS) {
+            return "connections";
+        }
+        if (voters < nodes) {
+            return "large";
+        }
+        return syncMax.isPositive() ? "power-loss" : "any";
     }
 
     private static HealthMonitor monitor(Duration interval, Duration timeout, int rise, int fall) {

@@ -28,13 +28,14 @@ final class LeaderProgress {
         private boolean matched;
 
         private long incarnation = -1;
-        private boolean voter = true;
+        private boolean voter;
         private long ackedRound;
         private long ackedAsOfNanos;
         /** The first round that started after the follower returned without its disk. */
         private long returnedRound;
 
-        private Progress(long next, long nowNanos) {
+        private Progress(boolean voter, long next, long nowNanos) {
+            this.voter = voter;
             this.next = next;
             ackedAsOfNanos = nowNanos;
         }
@@ -60,6 +61,7 @@ final class LeaderProgress {
 
     private record PendingRead(long round, long index, Consumer<OptionalLong> callback) {}
 
+    private final Collection<NodeId> voters;
     private final long firstIndex;
     private final SortedMap<NodeId, Progress> followers = new TreeMap<>();
     private final SortedMap<Long, CompletableFuture<ProposeOutcome>> proposals = new TreeMap<>();
@@ -72,9 +74,10 @@ final class LeaderProgress {
      *
      * @param firstIndex the index of the term's first entry
      */
-    LeaderProgress(Collection<NodeId> others, long firstIndex, long nowNanos) {
+    LeaderProgress(Collection<NodeId> others, Collection<NodeId> voters, long firstIndex, long nowNanos) {
+        this.voters = voters;
         this.firstIndex = firstIndex;
-        others.forEach(node -> followers.put(node, new Progress(firstIndex, nowNanos)));
+        others.forEach(node -> followers.put(node, new Progress(voters.contains(node), firstIndex, nowNanos)));
     }
 
     long firstIndex() {
@@ -162,8 +165,12 @@ final class LeaderProgress {
 
     /** Returns the incarnation of a node that returned without its disk, if it may vote again. */
     OptionalLong readmissible(NodeId node, long committed) {
+        if (!voters.contains(node)) {
+            return OptionalLong.empty();
+        }
         Progress returned = follower(node);
-        boolean othersInTerm = followers.values().stream()
+        boolean othersInTerm = voters.stream()
+                .flatMap(voter -> Optional.ofNullable(followers.get(voter)).stream())
                 .filter(progress -> progress != returned)
                 .allMatch(progress -> progress.ackedRound >= returned.returnedRound);
         boolean complete = returned.match >= committed;

@@ -22,6 +22,8 @@ import java.util.function.LongSupplier;
  * @param applier applies commands; the same on all nodes
  * @param wallMillis supplies the timestamp of generations, in Unix milliseconds; 0 for none
  * @param quorum maps the number of voters to the quorum size; anything but a majority injects a fault
+ * @param syncMax the maximum time until a write is durable; each sync draws a random time
+ * @param waitsForSync false injects a fault: replicas acknowledge writes that are not durable yet
  */
 @RecordBuilder
 public record LogSettings(
@@ -36,7 +38,9 @@ public record LogSettings(
         long keptEntries,
         Applier applier,
         LongSupplier wallMillis,
-        IntUnaryOperator quorum)
+        IntUnaryOperator quorum,
+        Duration syncMax,
+        boolean waitsForSync)
         implements LogSettingsBuilder.With {
     /** Returns the production settings, but with election timeouts of 300 to 600 ms. */
     public static LogSettings defaults() {
@@ -52,7 +56,9 @@ public record LogSettings(
                 1_000,
                 StateMachine::apply,
                 () -> 0,
-                voters -> voters / 2 + 1);
+                voters -> voters / 2 + 1,
+                Duration.ZERO,
+                true);
     }
 
     /** Returns a command as the log stores it: from feature level 1, it may carry the time of its proposal. */

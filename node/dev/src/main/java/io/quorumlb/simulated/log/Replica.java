@@ -40,6 +40,7 @@ final class Replica implements Election.Host {
     private final long incarnation;
     private final SortedSet<NodeId> others;
     private final ReplicaStorage disk;
+    private final ReplicaSync sync;
     private final SimulatedLog cluster;
     private final LogSettings settings;
     private final ReplicaProcess process;
@@ -68,8 +69,9 @@ final class Replica implements Election.Host {
         this.process = process;
         this.consumer = consumer;
         settings = cluster.settings();
-        others = new TreeSet<>(cluster.voters());
+        others = new TreeSet<>(cluster.nodes());
         others.remove(self);
+        sync = new ReplicaSync(disk, settings, process, random);
         applyLoop = new ApplyLoop(disk, settings, process, random, consumer, this::applied);
         election = new Election(self, disk, settings, process, random, this);
     }
@@ -103,17 +105,22 @@ final class Replica implements Election.Host {
 
     @Override
     public void send(NodeId to, LogMessage message) {
-        cluster.send(self, to, message);
+        if (isLeader()) {
+            // As in Ratis, a leader replicates an entry while it syncs its own copy.
+            cluster.send(self, to, message);
+        } else {
+            sync.whenDurable(() -> cluster.send(self, to, message));
+        }
     }
 
     @Override
     public void sendAll(LogMessage message) {
-        others.forEach(node -> send(node, message));
+        others.stream().filter(cluster.voters()::contains).forEach(node -> send(node, message));
     }
 
     @Override
     public int quorumSize() {
-        return settings.quorum().applyAsInt(others.size() + 1);
+        return settings.quorum().applyAsInt(cluster.voters().size());
     }
 
     private int followerQuorum() {
@@ -143,9 +150,9 @@ final class Replica implements Election.Host {
     @Override
     public void onElected() {
         disk.append(new Entry(disk.term(), Optional.empty()));
-        leaderState = Optional.of(new LeaderProgress(others, disk.lastIndex(), now()));
+        leaderState = Optional.of(new LeaderProgress(others, cluster.voters(), disk.lastIndex(), now()));
         heartbeat(disk.term());
-        commit();
+        sync.whenDurable(this::commit);
     }
 
     private void heartbeat(long term) {
@@ -223,6 +230,7 @@ final class Replica implements Election.Host {
                 }
             }
         }
+        sync.start();
     }
 
     private void ifLeaderIn(long term, Consumer<LeaderProgress> action) {
@@ -311,7 +319,7 @@ final class Replica implements Election.Host {
 
     private void commit() {
         leaderState.ifPresent(leading -> {
-            long index = leading.quorumIndex(disk.lastIndex(), disk.voter(), quorumSize());
+            long index = leading.quorumIndex(sync.durableIndex(), disk.voter(), quorumSize());
             long before = applyLoop.committed();
             if (index > before && disk.termAt(index) == disk.term()) {
                 for (long chosen = before + 1; chosen <= index; chosen++) {
@@ -352,7 +360,7 @@ final class Replica implements Election.Host {
         disk.append(new Entry(disk.term(), Optional.of(settings.withTimestamp(command, level))));
         leading.get().proposed(disk.lastIndex(), outcome);
         sendNew(leading.get(), leading.get().nextRound(now()));
-        commit();
+        sync.whenDurable(this::commit);
     }
 
     /** Requests the leader's commit index. The callback gets empty if there is no leader, and may never be called. */
@@ -386,8 +394,9 @@ final class Replica implements Election.Host {
 
     void transferLeadership(Optional<NodeId> to, CompletableFuture<Boolean> done) {
         Optional<LeaderProgress> leading = leaderState.filter(it -> it.ready() && transfer.isEmpty());
-        Optional<NodeId> target =
-                leading.flatMap(it -> to.or(it::bestSuccessor)).filter(others::contains);
+        Optional<NodeId> target = leading.flatMap(it -> to.or(it::bestSuccessor))
+                .filter(others::contains)
+                .filter(cluster.voters()::contains);
         if (leading.isEmpty() || target.isEmpty()) {
             done.complete(false);
             return;

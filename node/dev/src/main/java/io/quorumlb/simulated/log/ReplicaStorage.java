@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The persistent state of a simulated replica, which survives its process. Every write is immediate and atomic. */
+/** The persistent state of a simulated replica, which survives its process. A crash loses the writes after the last sync. */
 final class ReplicaStorage {
     private long term;
     private Optional<NodeId> vote = Optional.empty();
@@ -19,9 +19,62 @@ final class ReplicaStorage {
     private long baseTerm;
     private final List<Entry> entries = new ArrayList<>();
 
+    private Image synced;
+
+    /** The contents at one time. */
+    private record Image(
+            long term,
+            Optional<NodeId> vote,
+            boolean voter,
+            Snapshot snapshot,
+            long baseIndex,
+            long baseTerm,
+            List<Entry> entries) {}
+
     /** Creates empty storage. A node that voted before must not vote again until it is readmitted. */
     ReplicaStorage(boolean voter) {
         this.voter = voter;
+        synced = new Image(0, Optional.empty(), voter, Snapshot.NONE, 0, 0, List.of());
+    }
+
+    /** Makes all writes so far durable. */
+    void sync() {
+        if (hasUnsyncedWrites()) {
+            synced = new Image(term, vote, voter, snapshot, baseIndex, baseTerm, List.copyOf(entries));
+        }
+    }
+
+    boolean hasUnsyncedWrites() {
+        // Raft's log matching: the last index and term identify all entries.
+        long syncedTerm = synced.entries.isEmpty()
+                ? synced.baseTerm
+                : synced.entries.getLast().term();
+        return term != synced.term
+                || !vote.equals(synced.vote)
+                || voter != synced.voter
+                || snapshot.index() != synced.snapshot.index()
+                || lastIndex() != syncedIndex()
+                || lastTerm() != syncedTerm;
+    }
+
+    /** Returns to the last sync, as after a power loss. */
+    void loseUnsyncedWrites() {
+        term = synced.term;
+        vote = synced.vote;
+        voter = synced.voter;
+        snapshot = synced.snapshot;
+        baseIndex = synced.baseIndex;
+        baseTerm = synced.baseTerm;
+        entries.clear();
+        entries.addAll(synced.entries);
+    }
+
+    boolean isSyncedVoter() {
+        return synced.voter;
+    }
+
+    long syncedIndex() {
+        return synced.baseIndex + synced.entries.size();
     }
 
     long term() {

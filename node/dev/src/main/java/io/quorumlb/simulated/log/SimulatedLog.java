@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * randomness. A run depends only on the seed, the settings and the test's actions.
  *
  * <p>A process can be opened, closed, killed, frozen and thawed. Its disk, with term, vote, entries and snapshot,
- * survives unless it is wiped. A message is lost if its link drops it or the receiver has restarted since it was sent.
+ * survives unless it is wiped; a kill loses the writes that were not synced yet. A message is lost if its link drops it or the receiver has restarted since it was sent.
  * Messages to a frozen process wait.
  *
  * <p>Wiping a node is safe here. The node receives and applies entries and snapshots, but neither votes nor counts
@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  *
  * <p>Differences from production: Ratis lets a wiped node vote and never catches it up; indexes start at 1, not 0; a
  * leader continues immediately after a failed transfer, whereas Ratis' leader may have to step down; disk writes are
- * never torn or slow.
+ * never torn.
  */
 public final class SimulatedLog {
     /** An entry that a leader has declared committed; it must never change. */
@@ -42,9 +42,13 @@ public final class SimulatedLog {
     private record Running(ReplicaProcess process, Replica replica) {}
 
     private static final class Host {
-        private ReplicaStorage disk = new ReplicaStorage(true);
+        private ReplicaStorage disk;
         private Optional<Running> running = Optional.empty();
         private long wipes;
+
+        Host(boolean voter) {
+            disk = new ReplicaStorage(voter);
+        }
     }
 
     private final SortedSet<NodeId> voters;
@@ -67,12 +71,27 @@ public final class SimulatedLog {
      */
     public SimulatedLog(
             SortedSet<NodeId> voters, long seed, VirtualTime time, ReplicaNetwork links, LogSettings settings) {
+        this(voters, voters, seed, time, links, settings);
+    }
+
+    /**
+     * Creates the log of a cluster in which the nodes other than the voters only receive and apply entries.
+     *
+     * @param nodes all nodes, including the voters
+     */
+    public SimulatedLog(
+            SortedSet<NodeId> nodes,
+            SortedSet<NodeId> voters,
+            long seed,
+            VirtualTime time,
+            ReplicaNetwork links,
+            LogSettings settings) {
         this.voters = Collections.unmodifiableSortedSet(new TreeSet<>(voters));
         this.seed = seed;
         this.time = time;
         this.links = links;
         this.settings = settings;
-        voters.forEach(node -> hosts.put(node, new Host()));
+        nodes.forEach(node -> hosts.put(node, new Host(voters.contains(node))));
     }
 
     /**
@@ -95,9 +114,17 @@ public final class SimulatedLog {
         return new ReplicaLog(replica, process, settings);
     }
 
-    /** Ends a node's process like {@code kill -9}: its pending calls never complete. */
+    /** Ends a node's process like a power loss: its pending calls never complete, and its unsynced writes are lost. */
     public void kill(NodeId node) {
         host(node).running.map(Running::process).ifPresent(ReplicaProcess::end);
+        if (hasUnsyncedWrites(node)) {
+            host(node).disk.loseUnsyncedWrites();
+        }
+    }
+
+    /** Returns true if killing the node now would lose a write. */
+    public boolean hasUnsyncedWrites(NodeId node) {
+        return settings.syncMax().isPositive() && host(node).disk.hasUnsyncedWrites();
     }
 
     /** Pauses a node's process until it is thawed, closed or killed. */
@@ -125,9 +152,9 @@ public final class SimulatedLog {
         return running(host(node)).isPresent();
     }
 
-    /** Returns false for a node that has lost its disk and has not been readmitted yet. */
+    /** Returns false for a node that has lost its disk and has not been readmitted durably yet, and for a non-voter. */
     public boolean voting(NodeId node) {
-        return host(node).disk.voter();
+        return host(node).disk.isSyncedVoter();
     }
 
     /** Returns the leadership that a node last published; empty if the node is not running. */
@@ -153,6 +180,10 @@ public final class SimulatedLog {
     /** Returns the first safety violation, such as two entries committed at one index. */
     public Optional<String> violation() {
         return violation;
+    }
+
+    SortedSet<NodeId> nodes() {
+        return new TreeSet<>(hosts.keySet());
     }
 
     SortedSet<NodeId> voters() {
@@ -198,7 +229,7 @@ public final class SimulatedLog {
 
     private Host host(NodeId node) {
         return Optional.ofNullable(hosts.get(node))
-                .orElseThrow(() -> new IllegalArgumentException("no node %s among %s".formatted(node, voters)));
+                .orElseThrow(() -> new IllegalArgumentException("no node %s among %s".formatted(node, nodes())));
     }
 
     private static Optional<Running> running(Host host) {
