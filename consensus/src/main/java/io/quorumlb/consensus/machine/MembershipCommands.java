@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 /** Applies membership changes. A new node inherits the gateway addresses of a removed one. */
 final class MembershipCommands {
     /** The maximum number of nodes in a cluster. */
-    static final int NODES_MAX = 16;
+    static final int NODES_MAX = 100;
+
+    /** The maximum below feature level 2, whose nodes all gossip with each other. */
+    static final int NODES_MAX_RELEASED = 16;
 
     /** The maximum number of voters. Every write waits for a majority of them. */
     static final int VOTERS_MAX = 5;
@@ -69,9 +72,10 @@ final class MembershipCommands {
         if (taken.isPresent()) {
             return ApplyResults.rejected(state, Cause.INVALID, "node.address", taken.get());
         }
-        if (members.size() > NODES_MAX) {
+        int nodesMax = state.featureLevel() >= 2 ? NODES_MAX : NODES_MAX_RELEASED;
+        if (members.size() > nodesMax) {
             return ApplyResults.rejected(
-                    state, Cause.LIMIT, "node.id", "a cluster can have at most %d nodes".formatted(NODES_MAX));
+                    state, Cause.LIMIT, "node.id", "a cluster can have at most %d nodes".formatted(nodesMax));
         }
         long voters = members.values().stream()
                 .filter(other -> other.role() != VotingRole.NON_VOTER)

@@ -7,6 +7,7 @@ import io.quorumlb.node.core.gossip.state.PeerRecord;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.TableStatus;
+import io.quorumlb.node.core.state.Hubs;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
@@ -71,7 +72,8 @@ public final class NodeRatings {
         return node.equals(step.settings.self())
                 || Optional.ofNullable(step.gossip.peers().get(node))
                         .flatMap(held -> held.age(step.now))
-                        .filter(age -> age.compareTo(HEARD_LIMIT) < 0)
+                        .filter(age ->
+                                age.compareTo(HEARD_LIMIT.plus(Hubs.of(step).relayDelay(node))) < 0)
                         .isPresent();
     }
 

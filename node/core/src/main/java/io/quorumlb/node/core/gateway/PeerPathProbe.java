@@ -12,6 +12,7 @@ import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.NeighbourKey;
 import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.state.Hubs;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
@@ -40,6 +41,9 @@ public final class PeerPathProbe {
     /** Probes overlap: an unanswered one times out after a few periods. */
     private static final Duration PERIOD = Duration.ofMillis(100);
 
+    /** A spoke needs the result only for its status and its copies. The hubs' probes decide about a failover. */
+    private static final Duration SPOKE_PERIOD = Duration.ofSeconds(1);
+
     private PeerPathProbe() {}
 
     /** The source and target of a probe. */
@@ -53,14 +57,15 @@ public final class PeerPathProbe {
     }
 
     public static void tick(StepContext step) {
+        Hubs hubs = Hubs.of(step);
         for (NodeId node : step.settings.nodes()) {
             if (node.equals(step.settings.self())) {
                 continue;
             }
-            if (silence(step, node).compareTo(SILENT) < 0) {
+            if (silence(step, node).compareTo(SILENT.plus(hubs.relayDelay(node))) < 0) {
                 forget(step, node);
             } else {
-                probe(step, node);
+                probe(step, node, hubs.isSpoke() ? SPOKE_PERIOD : PERIOD);
             }
         }
     }
@@ -97,9 +102,12 @@ public final class PeerPathProbe {
                 .orElse(PeerPathState.Result.UNDECIDED);
     }
 
-    /** Returns the silent nodes whose datapath responds to this node. */
+    /** Returns the silent nodes whose datapath responds to this node. A spoke reports none: its old result would delay a failover. */
     public static SortedSet<NodeId> answering(NodeState state) {
         SortedSet<NodeId> answering = new TreeSet<>();
+        if (Hubs.of(state.settings(), state.cluster()).isSpoke()) {
+            return answering;
+        }
         state.gateways().paths().forEach((node, pathState) -> {
             if (pathState.result() == PeerPathState.Result.ANSWERS) {
                 answering.add(node);
@@ -118,7 +126,7 @@ public final class PeerPathProbe {
         return addresses;
     }
 
-    private static void probe(StepContext step, NodeId node) {
+    private static void probe(StepContext step, NodeId node, Duration period) {
         PeerPathState pathState = step.gateways.paths().getOrDefault(node, PeerPathState.first(step.now));
         List<NodeEffect.ProbePeerPath> probes =
                 step.now.reached(pathState.nextProbe()) ? echoProbes(step, node) : List.of();
@@ -128,7 +136,7 @@ public final class PeerPathProbe {
         if (!probes.isEmpty()) {
             // Rotates through the segments, so that one broken link is not mistaken for a dead node.
             step.emit(probes.get(pathState.probesSent() % probes.size()));
-            pathState = pathState.probeSent(step.now.plus(PERIOD));
+            pathState = pathState.probeSent(step.now.plus(period));
         }
         put(step, node, pathState);
     }
@@ -214,6 +222,9 @@ public final class PeerPathProbe {
     }
 
     private static void put(StepContext step, NodeId node, PeerPathState pathState) {
+        if (pathState.equals(step.gateways.paths().get(node))) {
+            return;
+        }
         SortedMap<NodeId, PeerPathState> paths = new TreeMap<>(step.gateways.paths());
         PeerPathState before = paths.put(node, pathState);
         step.gateways = step.gateways.withPaths(paths);

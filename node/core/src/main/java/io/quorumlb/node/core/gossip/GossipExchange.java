@@ -10,6 +10,7 @@ import io.quorumlb.node.core.gossip.state.ReceivedHeartbeat;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordVersion;
 import io.quorumlb.node.core.health.SuspicionHandler;
+import io.quorumlb.node.core.state.Hubs;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.EvenChoice;
@@ -28,6 +29,8 @@ import java.util.TreeSet;
  * GossipState#PERIOD}, all known heartbeats go to every peer, and one pseudo-randomly chosen peer receives the version
  * of every record held here (anti-entropy). A node that detects a gap requests the missing entries. No sender waits for
  * a response.
+ *
+ * <p>A {@linkplain Hubs spoke} pushes only to the hubs, and relays only on request.
  */
 public final class GossipExchange {
     /** Delays a request, because the owner's delta for a heartbeat may still be in flight. */
@@ -134,6 +137,10 @@ public final class GossipExchange {
      * Processes the suspicions of each peer whose record changed, once per step regardless of the number of messages.
      */
     public static void processSuspicions(StepContext step) {
+        if (Hubs.of(step).isSpoke()) {
+            // Its fast probes would not speed up a verdict.
+            return;
+        }
         for (NodeId owner : step.updatedPeers) {
             SuspicionHandler.onSuspicions(step, owner, peerRecord(step, owner).suspects(step.now));
         }
@@ -193,9 +200,6 @@ public final class GossipExchange {
             return;
         }
         SortedMap<NodeId, GossipMessageBuilder> messages = new TreeMap<>();
-        step.settings.nodes().stream()
-                .filter(peer -> isPeer(step, peer))
-                .forEach(peer -> messages.put(peer, new GossipMessageBuilder(step, peer)));
         if (step.dirty || heartbeatDue) {
             publish(step, messages, heartbeatDue);
         }
@@ -209,28 +213,33 @@ public final class GossipExchange {
         OwnRecord own = RecordPublisher.next(step.state(), step.now, heartbeatDue);
         step.gossip = step.gossip.published(
                 own, heartbeatDue ? step.now.plus(GossipState.PERIOD) : step.gossip.nextHeartbeat());
-        messages.forEach((peer, builder) -> {
+        Hubs hubs = Hubs.of(step);
+        List<NodeId> peers =
+                hubs.neighbours().stream().filter(peer -> isPeer(step, peer)).toList();
+        peers.forEach(peer -> {
+            GossipMessageBuilder builder = messageTo(step, messages, peer);
             builder.addHeartbeat(step.settings.self());
             builder.addDeltaSince(step.gossip.sent().getOrDefault(peer, RecordVersion.none(step.settings.self())));
-            if (heartbeatDue) {
+            if (heartbeatDue && !hubs.isSpoke()) {
                 step.gossip.peers().keySet().forEach(builder::addHeartbeat);
             }
         });
-        if (heartbeatDue && !messages.isEmpty()) {
-            List<NodeId> peers = new ArrayList<>(messages.keySet());
+        if (heartbeatDue && !peers.isEmpty()) {
             int chosen = EvenChoice.pick(step.settings.self().value(), step.gossip.exchanges(), peers.size());
             step.gossip = step.gossip.exchanged();
-            GossipMessageBuilder builder = messages.get(peers.get(chosen));
-            if (builder != null) {
-                step.settings.nodes().forEach(builder::addHeldVersion);
-            }
+            step.settings.nodes().forEach(messageTo(step, messages, peers.get(chosen))::addHeldVersion);
         }
+    }
+
+    private static GossipMessageBuilder messageTo(
+            StepContext step, SortedMap<NodeId, GossipMessageBuilder> messages, NodeId peer) {
+        return messages.computeIfAbsent(peer, _ -> new GossipMessageBuilder(step, peer));
     }
 
     private static void sendRequested(StepContext step, SortedMap<NodeId, GossipMessageBuilder> messages) {
         step.peerRequests.forEach((peer, versions) -> {
-            GossipMessageBuilder builder = messages.get(peer);
-            if (builder != null) {
+            if (isPeer(step, peer)) {
+                GossipMessageBuilder builder = messageTo(step, messages, peer);
                 versions.values().forEach(recordVersion -> {
                     builder.addHeartbeat(recordVersion.owner());
                     builder.addDeltaSince(recordVersion);
@@ -253,9 +262,8 @@ public final class GossipExchange {
             if (!justRequested) {
                 NodeId source = Optional.ofNullable(step.missingRecords.get(owner))
                         .orElseGet(() -> nextSource(step, owner, held));
-                GossipMessageBuilder builder = messages.get(source);
-                if (builder != null) {
-                    builder.addRequest(held.content().recordVersion(owner));
+                if (isPeer(step, source)) {
+                    messageTo(step, messages, source).addRequest(held.content().recordVersion(owner));
                     step.gossip = step.gossip.with(
                             held.withRequest(step.now.plus(REQUEST_RETRY), held.requests() + 1), owner);
                 }
@@ -263,11 +271,11 @@ public final class GossipExchange {
         }
     }
 
-    /** Tries the peer that relayed the heartbeat first, then the owner, then the other peers in turn. */
+    /** Tries the peer that relayed the heartbeat first, then the owner, then the other neighbours in turn. */
     private static NodeId nextSource(StepContext step, NodeId owner, PeerRecord held) {
         List<NodeId> candidates = new ArrayList<>(List.of(held.via()));
         candidates.add(owner);
-        step.settings.nodes().stream()
+        Hubs.of(step).neighbours().stream()
                 .filter(peer -> isPeer(step, peer) && !candidates.contains(peer))
                 .forEach(candidates::add);
         return candidates.get(held.requests() % candidates.size());

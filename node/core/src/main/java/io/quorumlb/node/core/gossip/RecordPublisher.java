@@ -1,6 +1,8 @@
 package io.quorumlb.node.core.gossip;
 
+import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.plan.Verdicts;
@@ -17,6 +19,7 @@ import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.report.ReportBuilder;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.PoolReport;
+import io.quorumlb.node.core.state.Hubs;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
@@ -122,7 +125,7 @@ final class RecordPublisher {
                 version,
                 Duration.ZERO,
                 bounds,
-                report.peers(),
+                peerAges(report),
                 report.datapath().readBackAge(),
                 UnknownBytes.NONE);
         return new OwnRecord(
@@ -134,6 +137,14 @@ final class RecordPublisher {
                 stale.isEmpty() ? last.boundsAt() : now,
                 scanTimes(stale),
                 Optional.of(new ReceivedHeartbeat(heartbeat, now)));
+    }
+
+    /** Only the leader lists the spokes. Every node receives every heartbeat, so full lists would grow as nodes cubed. */
+    private SortedMap<NodeId, Duration> peerAges(NodeReport report) {
+        Hubs hubs = Hubs.of(state.settings(), state.cluster());
+        SortedMap<NodeId, Duration> ages = new TreeMap<>(report.peers());
+        ages.keySet().removeIf(node -> !hubs.contains(node) && !(report.leadership() instanceof Leadership.Leading));
+        return ages;
     }
 
     private SortedMap<Duration, MonotonicTime> scanTimes(SortedSet<Duration> intervals) {

@@ -208,8 +208,9 @@ public final class ProbeScheduler {
     /** Schedules the probes of all members of a pool, and returns the next deadline. */
     private static MonotonicTime tick(StepContext step, Pool pool) {
         MonotonicTime deadline = step.now.plus(IDLE);
+        var sample = new ProbeSample(step, pool);
         for (Member member : step.probeSchedule.probedOf(step.log.cluster().model(), pool.id())) {
-            tick(step, member, pool.monitor());
+            tick(step, member, pool.monitor(), sample);
             MemberProbe probe = step.probes.get(member.id());
             // A member has no probe state until there is a source address, so every step retries.
             MonotonicTime next = probe == null ? step.now : ProbeSchedule.deadline(probe, pool, step.now);
@@ -218,7 +219,7 @@ public final class ProbeScheduler {
         return deadline;
     }
 
-    private static void tick(StepContext step, Member member, HealthMonitor monitor) {
+    private static void tick(StepContext step, Member member, HealthMonitor monitor, ProbeSample sample) {
         MemberProbe known = step.probes.get(member.id());
         MemberProbe probe =
                 known == null ? MemberProbe.first(step.now) : countResults(step, member.id(), known, monitor);
@@ -237,6 +238,13 @@ public final class ProbeScheduler {
                 && probe.queue().pending().size() < inFlightMax
                 && probe.recheck().allowance().permits(step.now, monitor.interval(), monitor.fall())) {
             recheck(step, member, monitor, probe);
+            return;
+        }
+        if (normal && probe.slow() != sample.isSlow(member, probe)) {
+            probe = probe.withSlow(!probe.slow());
+        }
+        if (normal && probe.slow() && !sample.isDue(member, probe)) {
+            step.putProbe(member.id(), probe.withNext(next(step, member, monitor)));
             return;
         }
         Optional<ProbeRoute> route = normal ? route(step, member) : Optional.empty();

@@ -6,6 +6,7 @@ import io.quorumlb.node.core.gossip.state.PeerRecord;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.TableStatus;
+import io.quorumlb.node.core.state.Hubs;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
@@ -81,6 +82,10 @@ final class TablePeers {
      * starts earlier could miss connections.
      */
     boolean areInStep() {
+        if (Hubs.of(step).isSpoke() && mayBeMore()) {
+            // The records of the other spokes arrive after those of the hubs.
+            return false;
+        }
         return reports.values().stream()
                 .allMatch(report -> report.appliedIndex() <= step.log.appliedIndex()
                         && (status(report) == TableStatus.UNKNOWN

@@ -53,6 +53,7 @@ public final class Observations {
     private Optional<Observation> observation(int memberId, MemberProbe probe) {
         return probe.riseFall()
                 .health()
+                .filter(_ -> !probe.slow())
                 .map(health -> new Observation(
                         state.settings().self(),
                         memberId,

@@ -248,7 +248,8 @@ final class GossipCluster {
                 Optional.of(at),
                 "played",
                 ProbeHistory.NONE,
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     private void send(NodeId from, NodeId to, GossipMessage message) {

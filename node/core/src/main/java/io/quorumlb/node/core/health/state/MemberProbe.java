@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param detail the response to the last counted probe
  * @param history the latest results, for display
  * @param silence the current period without a response from the host; empty unless the member is down
+ * @param slow true while the member is up and probed too rarely for a fresh observation
  */
 @RecordBuilder
 public record MemberProbe(
@@ -29,7 +30,8 @@ public record MemberProbe(
         Optional<MonotonicTime> lastResult,
         String detail,
         ProbeHistory history,
-        Optional<HostSilence> silence)
+        Optional<HostSilence> silence,
+        boolean slow)
         implements MemberProbeBuilder.With {
     public static MemberProbe first(MonotonicTime now) {
         return new MemberProbe(
@@ -40,7 +42,8 @@ public record MemberProbe(
                 Optional.empty(),
                 "",
                 ProbeHistory.NONE,
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     public Optional<Health> health() {
@@ -103,6 +106,7 @@ public record MemberProbe(
                                 ? silence.map(period -> period.after(end))
                                         .or(() -> Optional.of(new HostSilence(end.at(), false)))
                                 : Optional.empty())
+                .slow(slow && end.result().success())
                 .lastResult(Optional.of(end.at()))
                 .detail(end.result().detailWithoutLatency())
                 .history(history.with(end, !after.health().equals(riseFall.health())))

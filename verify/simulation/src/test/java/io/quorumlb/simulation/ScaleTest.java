@@ -1,0 +1,121 @@
+package io.quorumlb.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.state.Hubs;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Clusters with non-voters, and crashes that lose unsynced writes. */
+@Tag("slow")
+@Tag("simulation")
+@Timeout(value = 60, unit = TimeUnit.MINUTES)
+class ScaleTest {
+    /** The smallest size at which spokes probe a sample: every second interval. */
+    private static final int SAMPLING_NODES = 11;
+
+    private static final NodeId SPOKE = new NodeId("n9");
+
+    @Test
+    void powerLossesLoseOnlyUnacknowledgedWrites() {
+        List<Simulation.Result> results = holds(1, 4, seed -> WorldSettings.withPowerLosses(seed, 3));
+        assertTrue(results.stream().anyMatch(result -> result.crashesWithLoss() > 0));
+    }
+
+    @Test
+    void invariantsHoldWithSpokes() {
+        var _ = holds(1, 2, seed -> WorldSettings.withNonVoters(seed, SAMPLING_NODES));
+    }
+
+    @Tag("long")
+    @Test
+    void invariantsHoldInMoreAndLargerClusters() {
+        var _ = holds(5, 60, seed -> WorldSettings.withPowerLosses(seed, 3));
+        var _ = holds(3, 10, seed -> WorldSettings.withNonVoters(seed, SAMPLING_NODES));
+        var _ = holds(1, 1, seed -> WorldSettings.withNonVoters(seed, 100));
+    }
+
+    @Test
+    void spokesSendLessAndStillSeeEveryNodeAndTheirOwnFaults() {
+        World world = Simulation.converged(WorldSettings.measured(SAMPLING_NODES, 3));
+        world.run(Duration.ofSeconds(2));
+        LoadMeasurement.Load idle = world.load.measure();
+        // Twice a second: 5 hubs to 10 nodes and 6 spokes to 5 hubs. A full mesh sends 220.
+        assertTrue(idle.messages() < 2 * (50 + 30) * 1.1, idle::toString);
+        // Each spoke probes 2 of the 8 members every second, and the others every other second. Without a sample: 88.
+        assertEquals(5 * 8 + 6 * (2 + 3), idle.probes(), 5, idle::toString);
+        assertEquals(0, idle.peerProbes(), "no healthy node appears silent");
+
+        var faults = new FaultGenerator(world, new SeededRandom(1));
+        BooleanSupplier inService = () -> world.checks.canon.latest().inService(SPOKE);
+        Duration leaves = ConvergenceBound.blindLeaves(world.settings);
+        // The spoke loses one of its two links.
+        List<Fault> link = IntStream.of(1, 3, 5, 7)
+                .mapToObj(host -> faults.unreachableFrom(host, SPOKE))
+                .toList();
+        link.forEach(fault -> fault.on().run());
+        within(world, leaves, () -> !inService.getAsBoolean());
+        link.forEach(fault -> fault.off().run());
+        within(world, leaves, inService);
+
+        // It loses one member, which it probes at the longer interval.
+        world.run(Duration.ofSeconds(2));
+        SimNode spoke = world.node(SPOKE);
+        int slow = IntStream.rangeClosed(1, WorldSettings.HOSTS_MAX)
+                .filter(member ->
+                        spoke.state().probes().find(member).orElseThrow().slow())
+                .findFirst()
+                .orElseThrow();
+        faults.unreachableFrom(slow, SPOKE).on().run();
+        within(world, leaves.plusSeconds(1), () -> !inService.getAsBoolean());
+
+        // Two non-voters fill up the hubs, and they remain.
+        world.voters().forEach(SimNode::stop);
+        world.run(Duration.ofSeconds(3));
+        for (SimNode node : world.nodes()) {
+            assertEquals(
+                    node.running(),
+                    ClusterViews.view(spoke.state(), node.id, spoke.now()).reachable(),
+                    node.id::value);
+        }
+    }
+
+    @Test
+    void belowFeatureLevelTwoEveryNodeIsAHub() {
+        World world = Simulation.converged(WorldSettings.measured(7, 5).underLoad(WriteLoad.Target.values()[0], 1));
+        for (SimNode node : world.nodes()) {
+            assertFalse(Hubs.of(node.state().settings(), node.state().cluster()).isSpoke());
+        }
+    }
+
+    private static void within(World world, Duration limit, BooleanSupplier condition) {
+        long end = world.now() + limit.toNanos();
+        while (!condition.getAsBoolean()) {
+            assertTrue(world.now() < end, () -> "not within " + limit);
+            world.run(Duration.ofMillis(100));
+        }
+    }
+
+    private static List<Simulation.Result> holds(long from, int count, LongFunction<WorldSettings> worlds) {
+        List<Simulation.Result> results = SeedRunner.run(from, count, worlds, _ -> {});
+        assertEquals(
+                List.of(),
+                results.stream()
+                        .filter(result -> result.violation().isPresent())
+                        .map(result -> FailureReport.line(result) + " (--profile "
+                                + result.settings().profile() + ")")
+                        .toList());
+        return results;
+    }
+}
