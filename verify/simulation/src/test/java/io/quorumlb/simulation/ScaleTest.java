@@ -54,7 +54,7 @@ class ScaleTest {
         // Twice a second: 5 hubs to 10 nodes and 6 spokes to 5 hubs. A full mesh sends 220.
         assertTrue(idle.messages() < 2 * (50 + 30) * 1.1, idle::toString);
         // Each spoke probes 2 of the 8 members every second, and the others every other second. Without a sample: 88.
-        assertEquals(5 * 8 + 6 * (2 + 3), idle.probes(), 5, idle::toString);
+        assertTrue(Math.abs(5 * 8 + 6 * (2 + 3) - idle.probes()) <= 5, idle::toString);
         assertEquals(0, idle.peerProbes(), "no healthy node appears silent");
 
         var faults = new FaultGenerator(world, new SeededRandom(1));
@@ -93,7 +93,7 @@ class ScaleTest {
 
     @Test
     void belowFeatureLevelTwoEveryNodeIsAHub() {
-        World world = Simulation.converged(WorldSettings.measured(7, 5).underLoad(WriteLoad.Target.values()[0], 1));
+        World world = Simulation.converged(WorldSettings.measured(7, 5).underLoad(WriteLoad.Target.OTHER_POOL, 1));
         for (SimNode node : world.nodes()) {
             assertFalse(Hubs.of(node.state().settings(), node.state().cluster()).isSpoke());
         }

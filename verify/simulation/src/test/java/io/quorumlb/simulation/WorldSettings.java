@@ -298,7 +298,7 @@ record WorldSettings(
                 1,
                 0,
                 1,
-                WriteLoad.Target.values()[0],
+                WriteLoad.Target.OTHER_POOL,
                 NetworkPlan.DEDICATED_NAT,
                 voters,
                 Duration.ZERO);
