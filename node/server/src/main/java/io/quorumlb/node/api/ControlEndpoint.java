@@ -58,8 +58,8 @@ public final class ControlEndpoint implements BindableService {
             Supplier<Examination> diagnostics,
             LongSupplier nanoTime) {
         var routes = new LeaderRoutes(log, links, () -> watch.current().leadership(), nanoTime);
-        var reads = new ReadConsistency(watch, journal::index, nanoTime);
-        var writes = new WriteExecutor(watch, new WriteProposer(watch, routes, reads, nanoTime));
+        var reads = new ReadConsistency(watch, log, journal::index, nanoTime);
+        var writes = new WriteExecutor(watch, reads, new WriteProposer(watch, routes, reads, nanoTime));
         var computeThreads = new RoleThreads("tables-");
         this.watch = watch;
         this.offers = new JoinOffers(nanoTime);
@@ -74,7 +74,7 @@ public final class ControlEndpoint implements BindableService {
         var maintenance = new MaintenanceHandler(watch, links, nanoTime);
         var transfer = new LeadershipTransferHandler(watch, log, routes);
         new NodeRpcs(rpcs, watch, writes, offers, maintenance, transfer).register();
-        rpcs.linearizableRead(log);
+        rpcs.linearizableRead();
     }
 
     /** Returns the join offers stored for new nodes. */

@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Origin;
 import io.quorumlb.consensus.model.RequestId;
@@ -115,10 +114,8 @@ final class RpcRegistry {
     }
 
     /** Registers the RPC that executes any other read behind a read barrier. */
-    void linearizableRead(ReplicatedLog log) {
-        calls.unary(
-                ControlServiceGrpc.getLinearizableReadMethod(),
-                new LinearizableReadHandler(log, watch, reads, calls, nanoTime));
+    void linearizableRead() {
+        calls.unary(ControlServiceGrpc.getLinearizableReadMethod(), new LinearizableReadHandler(reads, calls));
     }
 
     /** Registers a read of the current state, however stale; the response reports the lag. */

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,26 @@ class ReadConsistencyTest {
                     state -> state.cluster().nodes().members().size() == 2, Duration.ofSeconds(60)));
             slow.watch.publish(site.node.watch.current());
             assertTrue(call(slow.channel, "ListNodes", "").toString().contains("n4"));
+        }
+    }
+
+    @Test
+    void aLaggingNodeCatchesUpBeforeItRejectsAWrite() throws Exception {
+        try (var slow = new LaggingNode(site.node, new ChangeJournal())) {
+            call(site.node.channel, "CreatePool", "pool { name: 'new' }");
+            var barrier = new CompletableFuture<Boolean>() {
+                @Override
+                public Boolean get(long timeout, TimeUnit unit) {
+                    slow.watch.publish(site.node.watch.current());
+                    return true;
+                }
+            };
+            String request =
+                    "pool { name: 'new' min_eligible: 2 } update_mask { paths: 'min_eligible' } options { request_id: 'r1' }";
+            site.node.log.barrier(CompletableFuture.completedFuture(false));
+            refused(Code.UNAVAILABLE, "Local result", () -> call(slow.channel, "UpdatePool", request));
+            site.node.log.barrier(barrier);
+            call(slow.channel, "UpdatePool", request);
         }
     }
 

@@ -1,6 +1,8 @@
 package io.quorumlb.node.api.call;
 
+import io.grpc.Context;
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.node.api.error.ApiErrors;
@@ -9,6 +11,10 @@ import io.quorumlb.node.state.StateWatch;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -26,7 +32,13 @@ public final class ReadConsistency {
     /** After this time the replicated state may have forgotten a request ID. */
     private static final Duration REQUEST_RETENTION = Duration.ofMinutes(10);
 
+    /** Short enough that a client with a timeout of 5 s gets a response from each of three nodes. */
+    private static final Duration BARRIER_MAX = Duration.ofSeconds(1);
+
+    private static final Duration BARRIER_RETRY = Duration.ofMillis(100);
+
     private final StateWatch watch;
+    private final ReplicatedLog log;
     private final LongSupplier logIndex;
     private final LongSupplier nanoTime;
 
@@ -44,8 +56,9 @@ public final class ReadConsistency {
      *
      * @param logIndex returns the last entry that this node's Raft log has applied
      */
-    public ReadConsistency(StateWatch watch, LongSupplier logIndex, LongSupplier nanoTime) {
+    public ReadConsistency(StateWatch watch, ReplicatedLog log, LongSupplier logIndex, LongSupplier nanoTime) {
         this.watch = watch;
+        this.log = log;
         this.logIndex = logIndex;
         this.nanoTime = nanoTime;
     }
@@ -84,6 +97,37 @@ public final class ReadConsistency {
             throw cluster.revision() < written
                     ? ApiErrors.notCaughtUp(cluster.revision(), written)
                     : ApiErrors.notCaughtUp();
+        }
+    }
+
+    /**
+     * Waits until this node's Raft log has applied everything that was committed before the call, through any node.
+     * Call {@link #awaitCurrent} afterwards.
+     *
+     * @return false if no leader with a majority confirmed that within a second, or the call's deadline
+     */
+    public boolean passBarrier() throws InterruptedException {
+        // A quarter of a short deadline is left for the error to reach the caller.
+        long end = nanoTime.getAsLong()
+                + Optional.ofNullable(Context.current().getDeadline())
+                        .map(deadline -> Math.clamp(
+                                deadline.timeRemaining(TimeUnit.NANOSECONDS) / 4 * 3, 0, BARRIER_MAX.toNanos()))
+                        .orElse(BARRIER_MAX.toNanos());
+        while (!tryBarrier(end)) {
+            if (end - nanoTime.getAsLong() <= BARRIER_RETRY.toNanos()) {
+                return false;
+            }
+            Leadership before = watch.current().leadership();
+            boolean _ = watch.await(state -> !state.leadership().equals(before), BARRIER_RETRY);
+        }
+        return true;
+    }
+
+    private boolean tryBarrier(long end) throws InterruptedException {
+        try {
+            return log.readBarrier().get(end - nanoTime.getAsLong(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException | ExecutionException _) {
+            return false;
         }
     }
 

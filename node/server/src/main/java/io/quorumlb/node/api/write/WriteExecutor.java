@@ -13,6 +13,7 @@ import io.quorumlb.consensus.machine.RequestCache;
 import io.quorumlb.consensus.machine.StoredResponse;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.wire.OriginCodec;
+import io.quorumlb.node.api.call.ReadConsistency;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.core.state.NodeState;
@@ -39,10 +40,12 @@ public final class WriteExecutor {
     private static final Command EMPTY_BATCH = new Command.Batch(List.of());
 
     private final StateWatch watch;
+    private final ReadConsistency reads;
     private final WriteProposer writes;
 
-    public WriteExecutor(StateWatch watch, WriteProposer writes) {
+    public WriteExecutor(StateWatch watch, ReadConsistency reads, WriteProposer writes) {
         this.watch = watch;
+        this.reads = reads;
         this.writes = writes;
     }
 
@@ -60,7 +63,9 @@ public final class WriteExecutor {
         Optional<String> levelOneDigest = method.levelOneDigest(request);
         List<String> digests = Stream.concat(Stream.of(origin.content()), levelOneDigest.stream())
                 .toList();
+        boolean confirmed = false;
         for (int attempt = 1; ; attempt++) {
+            ClusterState planned = watch.current().cluster();
             Optional<Outcome.Done> applied = applied(origin.request(), digests);
             if (applied.isPresent()) {
                 return response(method, origin, applied.get(), Optional.empty());
@@ -69,10 +74,20 @@ public final class WriteExecutor {
             try {
                 plan = planner.plan(request, origin);
             } catch (StatusRuntimeException rejection) {
+                // This node may lack the write that makes the request valid, such as the creation of its pool.
+                if (!confirmed && dependsOnState(rejection) && catchUp()) {
+                    confirmed = true;
+                    if (isOutdated(planned)) {
+                        continue;
+                    }
+                }
                 if (options.getRequestId().isEmpty()) {
                     throw rejection;
                 }
-                return response(method, origin, committedDespite(rejection, origin, digests), Optional.empty());
+                boolean stale = !confirmed && dependsOnState(rejection) && !isMalformed(rejection);
+                Outcome.Done first = committedDespite(rejection, origin, digests)
+                        .orElseThrow(() -> stale ? ApiErrors.unconfirmed(rejection) : rejection);
+                return response(method, origin, first, Optional.empty());
             }
             String levelOne = levelOneDigest.orElseGet(() -> OriginCodec.content(plan.command()));
             Command.Requested entry = entry(plan, origin, levelOne);
@@ -162,11 +177,38 @@ public final class WriteExecutor {
                 .map(RequestCache.CachedResult::done);
     }
 
-    /** Returns the first outcome of a write that this node rejects now, or throws the rejection if there was none. */
-    private Outcome.Done committedDespite(StatusRuntimeException rejection, Origin origin, List<String> digests)
-            throws InterruptedException {
+    private static boolean isMalformed(StatusRuntimeException rejection) {
+        return rejection.getStatus().getCode() == Status.Code.INVALID_ARGUMENT;
+    }
+
+    private static boolean dependsOnState(StatusRuntimeException rejection) {
+        return switch (rejection.getStatus().getCode()) {
+            case INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS, FAILED_PRECONDITION, ABORTED -> true;
+            default -> false;
+        };
+    }
+
+    /** Returns true once this node has published everything that was committed before the call. */
+    private boolean catchUp() throws InterruptedException {
+        if (watch.current().leader().isEmpty() || !reads.passBarrier()) {
+            return false;
+        }
+        reads.awaitCurrent();
+        return true;
+    }
+
+    private boolean isOutdated(ClusterState planned) {
+        ClusterState now = watch.current().cluster();
+        return now.revision() != planned.revision()
+                || now.featureLevel() != planned.featureLevel()
+                || !now.nodes().equals(planned.nodes());
+    }
+
+    /** Returns the first outcome of a write that this node rejects now; empty if there was none. */
+    private Optional<Outcome.Done> committedDespite(
+            StatusRuntimeException rejection, Origin origin, List<String> digests) throws InterruptedException {
         // A malformed request is rejected without a leader, too.
-        boolean malformed = rejection.getStatus().getCode() == Status.Code.INVALID_ARGUMENT;
+        boolean malformed = isMalformed(rejection);
         NodeState state = watch.current();
         Optional<Outcome.Done> done = applied(origin.request(), digests);
         if (done.isEmpty() && !(malformed && state.leader().isEmpty())) {
@@ -181,7 +223,7 @@ public final class WriteExecutor {
                 throw malformed ? rejection : ApiErrors.unconfirmed(rejection);
             }
         }
-        return done.orElseThrow(() -> rejection);
+        return done;
     }
 
     /**

@@ -107,7 +107,7 @@ public final class WriteProposer {
             throws InterruptedException {
         if (rejection.cause() != Outcome.Cause.CHANGED
                 || origin.expectedRevision().isPresent()
-                || attempt == ATTEMPTS) {
+                || attempt >= ATTEMPTS) {
             throw ApiErrors.rejected(rejection);
         }
         if (!watch.await(state -> state.cluster().revision() != revision, CATCH_UP_MAX)) {
