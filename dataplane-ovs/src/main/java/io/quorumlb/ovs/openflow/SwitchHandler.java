@@ -18,6 +18,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Performs the handshake, exchanges echoes with the switch and routes replies to the waiting exchange. */
 final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
@@ -38,6 +39,7 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     private volatile @Nullable Function<IncomingFrame, List<? extends PacketInResponse>> packetInHandler;
     private volatile long lastReceivedNanos = System.nanoTime();
     private boolean helloReceived;
+    private boolean handlerFailed;
     private int monitorXid;
 
     /**
@@ -165,12 +167,22 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
         if (handler == null || port.isEmpty() || !from.channel().isWritable()) {
             return;
         }
-        handler.apply(new IncomingFrame(
-                        packet.cookie(),
-                        (int) port.get().value(),
-                        packet.fields(),
-                        ByteBufUtil.decodeHexDump(packet.frame())))
-                .forEach(response -> send(from, (xid, out) -> encode(response, xid, out)));
+        List<? extends PacketInResponse> responses;
+        try {
+            responses = handler.apply(new IncomingFrame(
+                    packet.cookie(),
+                    (int) port.get().value(),
+                    packet.fields(),
+                    ByteBufUtil.decodeHexDump(packet.frame())));
+        } catch (RuntimeException bug) {
+            // Any host can send such a packet, so it must not close the connection or flood the log.
+            LOG.atLevel(handlerFailed ? Level.DEBUG : Level.ERROR)
+                    .setCause(bug)
+                    .log("dropped a packet that could not be processed: {}", packet.frame());
+            handlerFailed = true;
+            return;
+        }
+        responses.forEach(response -> send(from, (xid, out) -> encode(response, xid, out)));
     }
 
     static void encode(PacketInResponse response, int xid, ByteBuf out) {

@@ -1,0 +1,32 @@
+package io.quorumlb.ovs.openflow;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Match;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SwitchHandlerTest {
+    @Test
+    void aPacketThatItsHandlerCannotProcessLeavesTheConnectionOpen() {
+        var handler = new SwitchHandler(Duration.ofMinutes(1), new OpenFlowCounters(), SwitchWatcher.none());
+        var channel = new EmbeddedChannel(handler);
+        List<Long> cookies = new ArrayList<>();
+        handler.setPacketInHandler(frame -> {
+            cookies.add(frame.cookie());
+            throw new IndexOutOfBoundsException();
+        });
+        channel.writeInbound(new Message.Hello(1, 6, 1 << 6));
+        for (long cookie = 1; cookie <= 2; cookie++) {
+            channel.writeInbound(new Message.PacketIn(0, 0, cookie, Match.of().with(Field.IN_PORT, 1), "00"));
+        }
+        assertEquals(List.of(1L, 2L), cookies);
+        assertTrue(channel.isOpen());
+        channel.finishAndReleaseAll();
+    }
+}
