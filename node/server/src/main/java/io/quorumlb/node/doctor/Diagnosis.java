@@ -158,7 +158,7 @@ public final class Diagnosis {
 
     /** Uses gossip, which may still arrive from a leader that did not respond to the request. */
     private void checkLeaderGossip() {
-        int voters = view.nodes().size();
+        int voters = view.voters().size();
         for (NodeView node : view.nodes()) {
             Optional<NodeReport> leader = node.record()
                     .filter(_ -> node.reachable())
@@ -166,8 +166,9 @@ public final class Diagnosis {
                     .filter(report -> report.leadership() instanceof Leadership.Leading);
             leader.ifPresent(report -> {
                 long freshVoters = 1
-                        + report.peers().values().stream()
-                                .filter(age -> age.compareTo(PEER_FRESH_MAX) <= 0)
+                        + report.peers().entrySet().stream()
+                                .filter(peer -> view.voters().contains(peer.getKey())
+                                        && peer.getValue().compareTo(PEER_FRESH_MAX) <= 0)
                                 .count();
                 if (freshVoters * 2 <= voters) {
                     add(

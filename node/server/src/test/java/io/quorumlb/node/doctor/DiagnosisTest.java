@@ -56,6 +56,7 @@ class DiagnosisTest {
     private final SortedMap<NodeId, Long> clocks = new TreeMap<>();
     private final SortedMap<NodeId, List<DoctorFinding>> local = new TreeMap<>();
     private final List<ServiceHealth> services = new ArrayList<>();
+    private List<NodeId> voters = List.of(N1, N2, N3);
     private SortedMap<NodeId, Duration> leaderHears = heard(Duration.ZERO, Duration.ZERO);
 
     private static SortedMap<NodeId, String> all(String text) {
@@ -126,7 +127,7 @@ class DiagnosisTest {
     }
 
     private ClusterView view() {
-        return new ClusterView(true, "", List.of(view(N1), view(N2), view(N3)));
+        return new ClusterView(true, "", List.of(view(N1), view(N2), view(N3)), voters);
     }
 
     private List<String> found() {
@@ -244,6 +245,16 @@ class DiagnosisTest {
         assertEquals(List.of(deaf), found());
         local.put(N1, List.of(new DoctorFinding("n1", FindingCode.DEAF_LEADER, "said by itself")));
         assertEquals(List.of("n1 deaf-leader: said by itself"), found());
+    }
+
+    @Test
+    void nonVotingNodesDoNotCountTowardsTheLeadersMajority() {
+        leaderHears = heard(Duration.ofSeconds(6), Duration.ZERO);
+        voters = List.of(N1, N2);
+        assertEquals(List.of("n1 deaf-leader: the leader receives gossip from 1 of 2 voters (2 required)"), found());
+        leaderHears = heard(Duration.ofSeconds(6), Duration.ofSeconds(6));
+        voters = List.of(N1);
+        assertEquals(List.of(), found());
     }
 
     @Test

@@ -14,8 +14,9 @@ import java.util.Optional;
  *     maintenance do not count
  * @param summary a one-line summary, for example {@code CONVERGED 3/3}
  * @param nodes every node of the cluster, by ID
+ * @param voters the nodes that vote
  */
-public record ClusterView(boolean converged, String summary, List<NodeView> nodes) {
+public record ClusterView(boolean converged, String summary, List<NodeView> nodes, List<NodeId> voters) {
     /**
      * One node of the cluster.
      *
@@ -33,5 +34,6 @@ public record ClusterView(boolean converged, String summary, List<NodeView> node
 
     public ClusterView {
         nodes = List.copyOf(nodes);
+        voters = List.copyOf(voters);
     }
 }

@@ -51,10 +51,14 @@ public final class ClusterViews {
         unassignedVip(state.cluster()).ifPresent(vip -> gaps.add("VIP %s has no owner".formatted(vip)));
         String count = converged + "/" + (nodes.size() - inMaintenance.size());
         String maintenanceNote = inMaintenance.isEmpty() ? "" : ", in maintenance: " + String.join(", ", inMaintenance);
+        List<NodeId> voters = List.copyOf(state.settings().voters());
         return gaps.isEmpty()
-                ? new ClusterView(true, "CONVERGED " + count + maintenanceNote, nodes)
+                ? new ClusterView(true, "CONVERGED " + count + maintenanceNote, nodes, voters)
                 : new ClusterView(
-                        false, "NOT CONVERGED " + count + maintenanceNote + ": " + String.join("; ", gaps), nodes);
+                        false,
+                        "NOT CONVERGED " + count + maintenanceNote + ": " + String.join("; ", gaps),
+                        nodes,
+                        voters);
     }
 
     public static NodeView view(NodeState state, NodeId node, MonotonicTime now) {

@@ -45,13 +45,13 @@ public final class DiagnoseHandler {
      */
     public static DiagnoseResponse of(
             NodeId self,
-            Iterable<NodeId> voters,
+            Iterable<NodeId> nodes,
             PeerLinks links,
             Supplier<Examination> local,
             Supplier<ClusterView> view,
             Supplier<List<ServiceHealth>> services) {
         SortedMap<NodeId, CompletableFuture<Diagnosis.NodeResponse>> pending = new TreeMap<>();
-        for (NodeId node : voters) {
+        for (NodeId node : nodes) {
             if (!node.equals(self)) {
                 long sentMillis = System.currentTimeMillis();
                 pending.put(
