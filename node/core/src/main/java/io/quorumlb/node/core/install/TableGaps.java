@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.install;
 
 import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.forwarding.ReplicationPaths;
 import io.quorumlb.node.core.install.state.SwitchState;
@@ -137,9 +138,17 @@ final class TableGaps {
         } else if (!step.datapath.table().receiving()) {
             // During an upgrade the other tables have only just begun too.
             open(step, Kind.TOLERATED, "its switch had the flows of feature level 1");
+        } else if (isJoining(step)) {
+            // The switch of a removed node keeps its flows, but gets no copies.
+            open(step, Kind.CERTAIN, "it is joining the cluster");
         } else if (isFailedOver(step, step.settings.self()) && cluster.inService(step.settings.self())) {
-            open(step, Kind.TOLERATED, "it counted as failed when its controller started");
+            open(step, Kind.CERTAIN, "it counted as failed when its controller started");
         }
+    }
+
+    private static boolean isJoining(StepContext step) {
+        ClusterNode self = step.log.cluster().nodes().members().get(step.settings.self());
+        return self != null && self.isJoining();
     }
 
     /**
