@@ -194,6 +194,35 @@ class TableCompletenessTest {
     }
 
     @Test
+    void controllerThatStartsAfterItsNodeFailedAnnouncesOnlyAfterTheTransfer() {
+        cluster.kill(N3);
+        sim.run(Duration.ofSeconds(12));
+        cluster.healNetwork();
+        sim.restartControllers(N3);
+        n3().muted.add(NodeEffect.PullTable.class);
+        sim.until(() -> !pulls(N3).isEmpty(), LIMIT);
+
+        assertEquals(FILLING, status(N3));
+        assertEquals(List.of(), n3().wanted(NodeEffect.Announce.class));
+    }
+
+    @Test
+    void steadyChangesDelayNeitherTheTransferNorTheRoutes() {
+        IpAddress previous = IpAddress.parse("10.99.1.200");
+        cluster.addListener(previous);
+        restartSwitch(n3());
+        for (int host = 1; host <= 100; host++) {
+            IpAddress vip = IpAddress.parse("10.99.1." + host);
+            sim.log.operator(new Command.DeleteListener(OwnedVipCluster.listener(previous)));
+            cluster.addListener(vip);
+            previous = vip;
+            sim.tick(Duration.ofMillis(100));
+        }
+        assertEquals(COMPLETE, status(N3));
+        assertTrue(exports(N3));
+    }
+
+    @Test
     void rebootedNodeDelaysTheTransferWhileAPoolHasNoFlowsAndRepeatsItAfterwards() {
         // A long check interval keeps the node in service. A return to service would repeat the transfer anyway.
         var monitor = TestObjects.monitor(TestObjects.http("/health"), LIMIT.multipliedBy(2), SECOND, 2, 3);

@@ -7,24 +7,15 @@ import io.quorumlb.node.core.install.state.SwitchState.Phase;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
-import io.quorumlb.ovs.flow.FlowMap;
-import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
-import io.quorumlb.ovs.pipeline.ConnectionRateFlows;
-import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.ReadBack;
-import io.quorumlb.ovs.pipeline.RetainedFlows;
-import io.quorumlb.ovs.pipeline.SlotFunctions;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -52,12 +43,6 @@ public final class FlowReconciler {
     /** A switch that has just restarted may not have created its ports yet. */
     private static final Duration RECOVERY_AUDIT_PERIOD = Duration.ofMillis(100);
 
-    /**
-     * The number of pools that are compared, changed and verified in one batch. A full dump is needed only if any flow
-     * may differ.
-     */
-    private static final int POOLS_MAX = 32;
-
     private static final int SHOWN_MAX = 3;
 
     private FlowReconciler() {}
@@ -80,7 +65,7 @@ public final class FlowReconciler {
         SwitchOutages.onRead(step, snapshot);
         Optional<SortedSet<Integer>> changed =
                 step.datapath.snapshot().flatMap(before -> ReadBack.changedPools(before, snapshot));
-        boolean compared = everythingServed(step)
+        boolean compared = FlowDifference.everythingServed(step)
                 && step.datapath.verified().isPresent()
                 && step.datapath.verified().equals(step.datapath.compared());
         // Almost every audit finds the same flows as before, and then the derived state stays valid.
@@ -144,7 +129,7 @@ public final class FlowReconciler {
                 .comparison()
                 .attempt()
                 .flatMap(SwitchComparison.Attempt::pools)
-                .filter(pools -> pools.size() <= POOLS_MAX)
+                .filter(pools -> pools.size() <= FlowDifference.POOLS_MAX)
                 .ifPresentOrElse(pools -> requestPoolDump(step, pools), () -> requestFullDump(step));
     }
 
@@ -265,6 +250,9 @@ public final class FlowReconciler {
                 && step.datapath.reconciledInputs().equals(Optional.of(inputs))) {
             return;
         }
+        if (verifiesLastChange(step, snapshot, inputs)) {
+            return;
+        }
         SortedSet<Integer> scope =
                 step.datapath.reconciledInputs().flatMap(inputs::changedPools).orElseGet(() -> all(step));
         if (!scope.isEmpty()) {
@@ -274,6 +262,30 @@ public final class FlowReconciler {
                 .ifPresent(intent ->
                         QuarantineInstaller.install(step, snapshot, intent, rest -> compare(step, snapshot, rest)));
         step.datapath = step.datapath.withReconciledInputs(Optional.of(inputs));
+    }
+
+    /**
+     * Returns true if the switch holds the last change, although the desired state has moved on meanwhile. The next
+     * change then waits for one step. Routes, gratuitous ARP and transfers need a verified switch, which a steady stream
+     * of changes would otherwise never leave.
+     */
+    private static boolean verifiesLastChange(
+            StepContext step, SwitchSnapshot snapshot, SwitchState.ReconcileInputs inputs) {
+        Optional<SwitchIntent> sent = step.datapath.comparison().attempt().map(SwitchComparison.Attempt::intent);
+        if (sent.isEmpty()
+                || step.datapath.compared().isPresent()
+                || step.datapath
+                        .reconciledInputs()
+                        .filter(inputs::differsOnlyInDump)
+                        .isPresent()) {
+            return false;
+        }
+        FlowDifference difference = FlowDifference.between(step, snapshot, sent.get());
+        if (difference.delta().isEmpty() && difference.batch().isEmpty()) {
+            onMatched(step, snapshot, sent.get(), difference);
+            return true;
+        }
+        return false;
     }
 
     /** Returns the configured pools and the deleted pools that are still served. */
@@ -324,39 +336,10 @@ public final class FlowReconciler {
                 .equals(InstalledDigests.definitions(step).keySet())) {
             step.datapath = step.datapath.withInstalled(InstalledDigests.of(step, snapshot));
         }
-        Optional<SortedSet<Integer>> scope = everythingServed(step)
-                ? step.datapath.comparison().basis().flatMap(basis -> basis.scope(intent))
-                : Optional.empty();
-        Optional<SortedSet<Integer>> part = scope.filter(pools -> pools.size() > POOLS_MAX)
-                .flatMap(pools -> step.datapath.comparison().basis().map(basis -> basis.next(pools, POOLS_MAX)));
-        Optional<SortedSet<Integer>> now = part.or(() -> scope);
-        FlowMap<Flow> held = now.map(pools -> ReadBack.flowsOf(snapshot, pools)).orElseGet(snapshot::ownFlows);
-        RetainedFlows retained = step.datapath.quarantine().retained();
-        List<Flow> desired = now.map(pools -> Pipeline.flows(intent, pools))
-                .orElseGet(() -> retained.merge(Pipeline.flows(intent), snapshot.flows()));
-        SortedMap<Integer, Group> groups = retained.mergeGroups(SlotFunctions.groups(intent), snapshot.groups());
-        FlowDelta delta = FlowDelta.between(held, desired)
-                .withGroups(of(part, snapshot.groups()), of(part, groups))
-                .withMeters(
-                        snapshot.meters(),
-                        retained.mergeMeters(ConnectionRateFlows.meters(intent), snapshot.meters(), desired));
-        if (delta.isEmpty() && part.isPresent()) {
-            step.datapath = step.datapath.withInstalled(InstalledDigests.of(step, held, part.get()));
-            SortedSet<Integer> left = new TreeSet<>(scope.get());
-            left.removeAll(part.get());
-            step.datapath = step.datapath.matched(intent, part.get(), left);
-            step.dirty = true;
-            return;
-        }
+        FlowDifference difference = FlowDifference.between(step, snapshot, intent);
+        FlowDelta delta = difference.delta();
         if (delta.isEmpty()) {
-            if (!step.datapath.verified().equals(Optional.of(intent))) {
-                // The dump may have been interpreted with earlier table definitions.
-                step.datapath = step.datapath.withInstalled(scope.map(pools -> InstalledDigests.of(step, held, pools))
-                        .orElseGet(() -> InstalledDigests.of(step, snapshot)));
-                step.dirty = true;
-            }
-            step.datapath = step.datapath.matched(intent);
-            SwitchOutages.onVerified(step);
+            onMatched(step, snapshot, intent, difference);
             return;
         }
         Optional<SwitchComparison.Attempt> attempt = step.datapath
@@ -381,22 +364,33 @@ public final class FlowReconciler {
                     attempt.map(SwitchComparison.Attempt::count).orElse(0) + 1,
                     step.now.plus(CHANGE_RETRY),
                     ReadBack.affectedPools(delta, snapshot.own()));
-            step.datapath = step.datapath.changing(next, scope);
+            step.datapath = step.datapath.changing(next, difference.scope());
             step.emit(new NodeEffect.ChangeSwitch(delta));
         }
         step.dirty = true;
     }
 
-    /** Returns true if the intent alone decides which flows the switch should hold. */
-    private static boolean everythingServed(StepContext step) {
-        return step.datapath.quarantine().retained().isEmpty();
-    }
-
-    /** Returns the groups of the given pools, or all groups. */
-    private static SortedMap<Integer, Group> of(Optional<SortedSet<Integer>> pools, SortedMap<Integer, Group> groups) {
-        SortedMap<Integer, Group> those = new TreeMap<>(groups);
-        pools.ifPresent(some -> those.keySet().removeIf(group -> !some.contains(SlotFunctions.poolOf(group))));
-        return those;
+    private static void onMatched(
+            StepContext step, SwitchSnapshot snapshot, SwitchIntent intent, FlowDifference difference) {
+        if (difference.batch().isPresent()) {
+            SortedSet<Integer> batch = difference.batch().get();
+            step.datapath = step.datapath.withInstalled(InstalledDigests.of(step, difference.held(), batch));
+            SortedSet<Integer> left = new TreeSet<>(difference.scope().orElseThrow());
+            left.removeAll(batch);
+            step.datapath = step.datapath.matched(intent, batch, left);
+            step.dirty = true;
+            return;
+        }
+        if (!step.datapath.verified().equals(Optional.of(intent))) {
+            // The dump may have been interpreted with earlier table definitions.
+            step.datapath = step.datapath.withInstalled(difference
+                    .scope()
+                    .map(pools -> InstalledDigests.of(step, difference.held(), pools))
+                    .orElseGet(() -> InstalledDigests.of(step, snapshot)));
+            step.dirty = true;
+        }
+        step.datapath = step.datapath.matched(intent);
+        SwitchOutages.onVerified(step);
     }
 
     private static String summarize(FlowDelta delta) {

@@ -68,6 +68,12 @@ public record SwitchState(
             long dump,
             boolean filling,
             SortedSet<NodeId> deadReceivers) {
+        /** Returns true if the desired state is the same as with the earlier inputs. */
+        public boolean differsOnlyInDump(ReconcileInputs earlier) {
+            return earlier.equals(
+                    new ReconcileInputs(cluster, neighbours, network, earlier.dump, filling, deadReceivers));
+        }
+
         /** Returns the pools that may be served differently than with the earlier inputs; empty if any pool may be. */
         public Optional<SortedSet<Integer>> changedPools(ReconcileInputs earlier) {
             if (neighbours != earlier.neighbours
