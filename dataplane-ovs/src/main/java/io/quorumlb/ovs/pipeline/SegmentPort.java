@@ -18,7 +18,7 @@ import java.util.TreeSet;
  * @param gateways the gateway and source addresses that this node currently responds for, of both families
  * @param sources this node's own gateway and source addresses, even while another node responds for them
  * @param peerSources those of the other nodes
- * @param relayed the other nodes' addresses among the gateways, each with the MAC address of its preferred owner
+ * @param relayed the peer sources whose preferred owner is in the cluster, each with that node's MAC address
  * @param vips all owned VIPs of the segment, whichever node owns them
  * @param yielded the VIPs of this node for which the switch has received a peer's claim with a higher revision
  * @param peers the other nodes' MAC addresses in the segment

@@ -190,6 +190,13 @@ final class SourceNatLookupFlows {
         for (Match ending : TcpFlags.finOrRst(family)) {
             add(PipelineTable.UPKEEP, 200, marked(ending, 0, CLOSED), close, PipelineTable.DRAIN);
         }
+        // Copies expire at different times, and the node that gets the replies may have lost its own.
+        add(
+                PipelineTable.UPKEEP,
+                120,
+                marked(Headers.transport(family, Protocol.UDP), 0, CARRIED | ConnectionEntry.NATIVE),
+                new ActionList(new Action.Clone(SourceNatRecordFlows.repeat())),
+                PipelineTable.DRAIN);
         Match ip = Headers.ip(family);
         add(PipelineTable.UPKEEP, 100, marked(ip, 0, CARRIED), new ActionList(markCarried()), PipelineTable.DRAIN);
         // The member takes new connections again.

@@ -63,6 +63,17 @@ final class SourceNatRecordFlows {
                 .actions();
     }
 
+    /** Returns the actions that mark the entry that a lookup has found as carried, and repeat it to the peers. */
+    static List<Action> repeat() {
+        return new ActionList(ConnectionState.loadEntry())
+                .then(
+                        new Action.Move(LABEL, 0, Field.REG3, 0, Short.SIZE),
+                        FLAGS.on(CARRIED).set())
+                .then(ConnectionState.write(ConnectionState.ESTABLISH, CopyKind.RESTORE))
+                .then(new Action.ConntrackClear(), call(PipelineTable.WRITE))
+                .actions();
+    }
+
     static void add(SwitchIntent intent, FlowList flows) {
         // Linux abandons the remaining actions if it cannot commit an entry, so the packet leaves first.
         flows.add(

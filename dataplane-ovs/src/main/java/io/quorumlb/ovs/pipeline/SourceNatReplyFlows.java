@@ -39,7 +39,7 @@ final class SourceNatReplyFlows {
     static void addShared(SwitchIntent intent, List<ServedListener> listeners, FlowList flows) {
         for (SegmentPort segment : intent.segments().values()) {
             segment.sources().forEach(source -> addSource(intent, segment.port(), source, flows));
-            segment.relayed().keySet().forEach(source -> addTakenOver(intent, segment.port(), source, flows));
+            segment.peerSources().forEach(source -> addPeerSource(intent, segment.port(), source, flows));
         }
         listeners.forEach(listener -> addCopies(intent, listener, flows));
         for (IpFamily family : IpFamily.values()) {
@@ -60,8 +60,8 @@ final class SourceNatReplyFlows {
     }
 
     /**
-     * Passes the packets for a source address that has failed over to its preferred owner, unless the connection table
-     * has their connection. That node may still run and open connections.
+     * Passes the packets for another node's source address to that node, unless the connection table has their
+     * connection. The node may run and open connections although its address has failed over.
      */
     static void addRelays(SwitchIntent intent, FlowList flows) {
         for (SegmentPort segment : intent.segments().values()) {
@@ -84,7 +84,7 @@ final class SourceNatReplyFlows {
     }
 
     /** A SYN-ACK belongs to no recorded connection, even if an earlier one from its source port still has an entry. */
-    private static void addTakenOver(SwitchIntent intent, Port port, IpAddress source, FlowList flows) {
+    private static void addPeerSource(SwitchIntent intent, Port port, IpAddress source, FlowList flows) {
         addLookUps(intent, port, source, TO_SOURCE + 2, TcpFlags.withoutSyn(source.family()), flows);
         add(
                 PipelineTable.MEMBER_REPLY,

@@ -182,6 +182,31 @@ public class SourceNatFailoverPacketsTest {
     }
 
     @Test
+    void udpCopyThatOutlivesTheOthersRestoresThem() throws DatapathException {
+        serve(pool(1));
+        int port = nextPort++;
+        String flow = datagram(port);
+        awaitEverywhere(port, entry -> true);
+        net.node(1).ovs().appctl("dpctl/flush-conntrack");
+
+        steer(2, 1);
+        Conditions.await(() -> attemptDatagram(port).contains(" "), () -> "node 1 drops the replies");
+        assertEquals(flow, datagram(port));
+    }
+
+    @Test
+    void repliesForTheAddressOfARemovedNodeReachTheirClient() throws DatapathException {
+        serve(pool(1));
+        Connection open = connect(net.client(), 80);
+        awaitEverywhere(open.port(), entry -> true);
+
+        // A removed node has no MAC address to relay to.
+        net.node(2).install(TrackingFixture.intent(2, listeners(POOL), List.of(pool(1))));
+        steer(3, 2);
+        assertEquals(FlatHost.OK, open.echo(100));
+    }
+
+    @Test
     void restoredClosedEntryCreatesAReplyEntryButReplacesNone() throws DatapathException {
         serve(pool(1));
         Connection open = connect(net.client(), 80);

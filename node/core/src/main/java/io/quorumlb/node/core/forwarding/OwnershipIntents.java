@@ -54,13 +54,13 @@ final class OwnershipIntents {
     }
 
     /**
-     * Returns the addresses that this node has taken over, each with its preferred owner's MAC address. Only that node
-     * knows the half-open source NAT connections that use them.
+     * Returns the other nodes' addresses, each with its preferred owner's MAC address. Only that node knows the half-open
+     * source NAT connections that use them. Members still send here for a while after an address has moved away.
      */
     private static SortedMap<IpAddress, MacAddress> relayed(ClusterState cluster, Segment segment, NodeId self) {
         SortedMap<IpAddress, MacAddress> relayed = new TreeMap<>();
-        cluster.movedGateways().forEach((gateway, owner) -> {
-            if (gateway.segmentId() == segment.id() && owner.equals(self)) {
+        cluster.gateways().forEach(gateway -> {
+            if (gateway.segmentId() == segment.id() && !gateway.home().equals(self)) {
                 cluster.ownership()
                         .mac(gateway.home(), segment.name())
                         .ifPresent(mac -> cluster.addressesOf(gateway).forEach(address -> relayed.put(address, mac)));
