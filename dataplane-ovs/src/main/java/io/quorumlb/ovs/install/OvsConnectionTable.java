@@ -30,6 +30,9 @@ final class OvsConnectionTable implements ConnectionTable {
     /** The userspace datapath forwards between two batches, and a flow change waits for one batch at most. */
     private static final int BATCH_SIZE = 32;
 
+    /** Each batch may wait for a flow change, so small ones would keep a node out of traffic while its flows change. */
+    private static final int RESTORE_BATCH_SIZE = 256;
+
     /** A pool whose first shard has at most this many clients is small enough for one dump. */
     private static final int SMALL_SHARD = 16;
 
@@ -97,6 +100,7 @@ final class OvsConnectionTable implements ConnectionTable {
     public void receive(long tag, CopyKind kind, List<ConnectionEntry> entries) throws DatapathException {
         execute(
                 entries,
+                RESTORE_BATCH_SIZE,
                 Duration.ZERO,
                 entry -> Stream.of(new OutgoingFrame(
                         new CopyFrame(tag, kind, entry).bytes(NO_ADDRESS, NO_ADDRESS), THROUGH_TABLES)));
@@ -107,6 +111,7 @@ final class OvsConnectionTable implements ConnectionTable {
         if (!replication.receivers().isEmpty()) {
             execute(
                     entries,
+                    BATCH_SIZE,
                     SEND_INTERVAL,
                     entry -> replication.receivers().stream()
                             .map(peer -> new OutgoingFrame(
@@ -124,6 +129,7 @@ final class OvsConnectionTable implements ConnectionTable {
         // The switch takes port 0 and the unspecified address for wildcards. Such an entry is left to its timeout.
         execute(
                 entries,
+                BATCH_SIZE,
                 Duration.ZERO,
                 entry -> entry.clientPort() == 0 || entry.vipPort() == 0 || isUnspecified(entry.client())
                         ? Stream.empty()
@@ -144,15 +150,16 @@ final class OvsConnectionTable implements ConnectionTable {
     /** Pauses after each batch for as long as the batch took, and until the interval has passed. */
     private void execute(
             List<ConnectionEntry> entries,
+            int batchSize,
             Duration interval,
             Function<ConnectionEntry, Stream<PacketInResponse>> toRequests)
             throws DatapathException {
-        for (int first = 0; first < entries.size(); first += BATCH_SIZE) {
+        for (int first = 0; first < entries.size(); first += batchSize) {
             long start = System.nanoTime();
-            requests.execute(entries.subList(first, Math.min(entries.size(), first + BATCH_SIZE)).stream()
+            requests.execute(entries.subList(first, Math.min(entries.size(), first + batchSize)).stream()
                     .flatMap(toRequests)
                     .toList());
-            if (first + BATCH_SIZE < entries.size()) {
+            if (first + batchSize < entries.size()) {
                 long took = System.nanoTime() - start;
                 pause(Duration.ofNanos(Math.max(took, interval.toNanos() - took)));
             }
