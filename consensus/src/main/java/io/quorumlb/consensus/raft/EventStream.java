@@ -38,7 +38,7 @@ final class EventStream {
         }
     }
 
-    private synchronized boolean isLive() {
+    synchronized boolean isLive() {
         return open && !failed;
     }
 

@@ -7,6 +7,6 @@ package io.quorumlb.consensus.raft;
  * @param segmentBytes the size of a log segment; whole segments are purged once a snapshot covers them
  */
 record RaftTuning(long snapshotEntries, long segmentBytes) {
-    /** The production values: at a few commits per second, a snapshot about every 15 minutes. */
-    static final RaftTuning DEFAULT = new RaftTuning(3000, 1 << 20);
+    /** The production values: a restart replays the entries since the last snapshot, in about a millisecond each. */
+    static final RaftTuning DEFAULT = new RaftTuning(1000, 1 << 20);
 }

@@ -57,6 +57,7 @@ public final class RatisLog implements ReplicatedLog {
     private static final Duration PROPOSE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
     private static final int CHECKS_PER_ELECTION = 4;
+    private static final int REPLAY_POLL_MILLIS = 5;
 
     private final RaftSettings settings;
     private final EventStream events;
@@ -66,6 +67,7 @@ public final class RatisLog implements ReplicatedLog {
     private final RatisStateMachine stateMachine;
     private final RaftPortAuthenticator authenticator;
     private final RaftServer server;
+    private final long storedCommitIndex;
     private final RaftLeadershipTransfer leadershipTransfer;
     private final ElectionGate elections;
     private final ReadBarrier barrier;
@@ -100,6 +102,7 @@ public final class RatisLog implements ReplicatedLog {
                 submissions,
                 membership);
         server = RatisServers.start(settings, tuning, READ_TIMEOUT, stateMachine, tls, authenticator);
+        storedCommitIndex = commitIndex();
         leadershipTransfer = new RaftLeadershipTransfer(settings, server, stateMachine, submissions, threads);
         elections = new ElectionGate(settings, submissions);
         connections = new StalledConnections(threads);
@@ -110,7 +113,7 @@ public final class RatisLog implements ReplicatedLog {
 
     /**
      * Opens the Raft log and joins the group. The state of an on-disk snapshot is published before this method returns;
-     * later entries follow once a leader reports them as committed.
+     * later entries follow in the background.
      *
      * @param tls the TLS configuration between nodes; empty for plain text
      * @param rejectionListener receives each caller rejected at the Raft port; called from many threads, must not block
@@ -144,6 +147,28 @@ public final class RatisLog implements ReplicatedLog {
                 settings.peers(),
                 settings.directory());
         return log;
+    }
+
+    /**
+     * Waits until the entries that were committed in the stored log have been published, or the log has failed. A node
+     * that served before then would show states that it had left long ago.
+     */
+    public void awaitReplay() throws InterruptedException {
+        while (events.isLive()
+                && stateMachine
+                        .info()
+                        .filter(info -> info.getLastAppliedIndex() < storedCommitIndex)
+                        .isPresent()) {
+            TimeUnit.MILLISECONDS.sleep(REPLAY_POLL_MILLIS);
+        }
+    }
+
+    private long commitIndex() {
+        try {
+            return division().getRaftLog().getLastCommittedIndex();
+        } catch (IOException _) {
+            return RaftLog.INVALID_LOG_INDEX;
+        }
     }
 
     private void check() {

@@ -39,6 +39,22 @@ class RatisRecoveryTest {
     }
 
     @Test
+    void aNodeReplaysItsCommittedEntriesWithoutALeader() throws Exception {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
+            for (int i = 1; i <= 60; i++) {
+                cluster.commit(TestCluster.segment(i));
+            }
+            TestNode node = cluster.leader();
+            cluster.stop();
+
+            node.open();
+            node.log().awaitReplay();
+            // The record of the last commit may not have reached the disk.
+            assertTrue(node.state().revision() >= 59, () -> "revision " + node.state().revision());
+        }
+    }
+
+    @Test
     void theWholeClusterRecoversFromSnapshots() throws Exception {
         try (var cluster = new TestCluster(directory, TestCluster.SMALL).open()) {
             for (int i = 1; i <= 100; i++) {

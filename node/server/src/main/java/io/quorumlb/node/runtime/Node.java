@@ -200,6 +200,7 @@ public final class Node {
                 var _ = new RemovalDetector(configuration, controller.watch(), peers, this::stopAsRemoved);
                 var _ = DataplaneCheck.start(configuration, bridge);
                 var _ = new PortOffloads(configuration.networkPorts(), () -> BridgeTypes.read(bridge)).start()) {
+            log.awaitReplay();
             run(
                     log,
                     links,

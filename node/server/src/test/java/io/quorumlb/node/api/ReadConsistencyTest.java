@@ -15,6 +15,8 @@ import io.quorumlb.proto.v1.AccessProto;
 import io.quorumlb.proto.v1.LinearizableReadRequest;
 import io.quorumlb.proto.v1.LinearizableReadResponse;
 import io.quorumlb.proto.v1.Role;
+import io.quorumlb.node.core.NodeCore;
+import io.quorumlb.node.core.state.NodeState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +38,7 @@ class ReadConsistencyTest {
                 new ClusterNode(StandaloneNode.N1, Ipv4Address.parse("192.0.2.11"), VotingRole.VOTER, "disk"))));
         assertTrue(site.node.watch.await(
                 state -> !state.cluster().nodes().members().isEmpty()
-                        && state.leader().isPresent(),
+                        && state.log().caughtUp(),
                 Duration.ofSeconds(60)));
     }
 
@@ -62,6 +64,18 @@ class ReadConsistencyTest {
                     state -> state.cluster().nodes().members().size() == 2, Duration.ofSeconds(60)));
             slow.watch.publish(site.node.watch.current());
             assertTrue(call(slow.channel, "ListNodes", "").toString().contains("n4"));
+        }
+    }
+
+    @Test
+    void aNodeThatReceivesMissedEntriesServesNoList() throws Exception {
+        try (var slow = new LaggingNode(site.node, new ChangeJournal())) {
+            NodeState current = slow.watch.current();
+            // A pause makes the node request a read barrier, as a start does.
+            slow.watch.publish(NodeCore.step(current, List.of(), current.steppedAt(), Duration.ofSeconds(2)).state());
+            refused(Code.UNAVAILABLE, "has not caught up", () -> call(slow.channel, "ListPools", ""));
+            slow.watch.publish(current);
+            call(slow.channel, "ListPools", "");
         }
     }
 

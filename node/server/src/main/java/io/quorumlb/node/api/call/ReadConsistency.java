@@ -89,7 +89,8 @@ public final class ReadConsistency {
     public void awaitCurrent() throws InterruptedException {
         long index = logIndex.getAsLong();
         Predicate<ClusterState> acknowledged = hasAcknowledged();
-        Predicate<NodeState> current = state -> state.appliedIndex() >= index && acknowledged.test(state.cluster());
+        Predicate<NodeState> current =
+                state -> state.appliedIndex() >= index && acknowledged.test(state.cluster()) && !isCatchingUp(state);
         if (!watch.await(current, APPLY_MAX)
                 && (watch.current().leadership() instanceof Leadership.Searching || !watch.await(current, SLOW_MAX))) {
             ClusterState cluster = watch.current().cluster();
@@ -129,6 +130,11 @@ public final class ReadConsistency {
         } catch (TimeoutException | ExecutionException _) {
             return false;
         }
+    }
+
+    /** A node that has started, joined or resumed may be far behind. Without a leader it serves what it has. */
+    private static boolean isCatchingUp(NodeState state) {
+        return !state.log().caughtUp() && !(state.leadership() instanceof Leadership.Searching);
     }
 
     private synchronized long revision() {
