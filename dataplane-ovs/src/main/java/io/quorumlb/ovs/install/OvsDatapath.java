@@ -349,7 +349,7 @@ public final class OvsDatapath implements Datapath {
             return open;
         }
         if (open != null) {
-            LOG.warn("bridge {}: connection lost", bridge.name());
+            LOG.warn("bridge {}: connection lost: {}", bridge.name(), open.failure());
             open.close();
         }
         connection = null;

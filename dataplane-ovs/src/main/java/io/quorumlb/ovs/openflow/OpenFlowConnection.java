@@ -371,6 +371,12 @@ public final class OpenFlowConnection implements AutoCloseable {
                                 delta.deleteGroups().get(at - delta.add().size()));
     }
 
+    /** Returns why the connection has ended; empty if it has not, or no reason is known. */
+    public String failure() {
+        OpenFlowException failure = handler.failure();
+        return failure == null ? "" : String.valueOf(failure.getMessage());
+    }
+
     /** Returns whether calls can be made. */
     public boolean isOpen() {
         return handler.failure() == null && channel.isActive();

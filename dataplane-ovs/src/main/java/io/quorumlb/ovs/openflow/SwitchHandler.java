@@ -28,6 +28,8 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
      */
     private static final long UNSENT_BYTES_MAX = 4 << 20;
 
+    private static final int ECHOES_MIN = 2;
+
     private final Duration echoTimeout;
     private final OpenFlowCounters counters;
     private final SwitchWatcher watcher;
@@ -40,6 +42,7 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     private volatile long lastReceivedNanos = System.nanoTime();
     private boolean helloReceived;
     private boolean handlerFailed;
+    private int unansweredEchoes;
     private int monitorXid;
 
     /**
@@ -126,6 +129,7 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     @Override
     protected void channelRead0(ChannelHandlerContext from, Message message) {
         lastReceivedNanos = System.nanoTime();
+        unansweredEchoes = 0;
         if (!helloReceived) {
             onHello(from, message);
             return;
@@ -258,11 +262,13 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     public void userEventTriggered(ChannelHandlerContext idle, Object event) {
         if (event instanceof IdleStateEvent) {
             // While a call is waiting, its deadline applies instead: a large commit keeps the switch busy.
-            if (exchange == null && silenceNanos() >= echoTimeout.toNanos()) {
+            // Silence alone proves nothing, because this process may have been too slow to ask.
+            if (exchange == null && unansweredEchoes >= ECHOES_MIN && silenceNanos() >= echoTimeout.toNanos()) {
                 fail(new OpenFlowException(
                         OpenFlowException.Kind.TIMEOUT,
                         "no echo reply from the switch for " + echoTimeout.toMillis() + " ms"));
             } else {
+                unansweredEchoes++;
                 send(idle, RequestEncoder::echoRequest);
             }
         }

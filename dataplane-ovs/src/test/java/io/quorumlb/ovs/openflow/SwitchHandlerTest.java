@@ -1,17 +1,32 @@
 package io.quorumlb.ovs.openflow;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Match;
+import io.netty.handler.timeout.IdleStateEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SwitchHandlerTest {
+    @Test
+    void aSwitchCountsAsDeadOnlyAfterItHasMissedEchoRequests() {
+        // As after a pause of the process, the timeout has already passed at the first check.
+        var channel = new EmbeddedChannel(new SwitchHandler(Duration.ofNanos(1), new OpenFlowCounters(), SwitchWatcher.none()));
+        channel.writeInbound(new Message.Hello(1, 6, 1 << 6));
+        for (int check = 0; check < 3; check++) {
+            assertTrue(channel.isOpen());
+            channel.pipeline().fireUserEventTriggered(IdleStateEvent.READER_IDLE_STATE_EVENT);
+        }
+        assertFalse(channel.isOpen());
+        channel.finishAndReleaseAll();
+    }
+
     @Test
     void aPacketThatItsHandlerCannotProcessLeavesTheConnectionOpen() {
         var handler = new SwitchHandler(Duration.ofMinutes(1), new OpenFlowCounters(), SwitchWatcher.none());
