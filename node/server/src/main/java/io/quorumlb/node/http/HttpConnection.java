@@ -27,6 +27,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -148,7 +149,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         threads.execute(() -> {
             Response response = handle(parsed);
-            context.executor().execute(() -> send(context, response));
+            try {
+                context.executor().execute(() -> send(context, response));
+            } catch (RejectedExecutionException _) {
+                LOG.debug("the server stopped before it could respond path={}", parsed.path());
+            }
         });
     }
 
