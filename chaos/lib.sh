@@ -122,7 +122,7 @@ await() {
   shift
   until "$@"; do
     ((SECONDS < deadline)) || return 1
-    sleep 0.2
+    sleep 0.5
   done
 }
 
