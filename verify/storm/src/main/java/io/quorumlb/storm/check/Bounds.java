@@ -47,6 +47,9 @@ final class Bounds {
     /** limitations.md: a lost copy is repeated. */
     static final long COPY_REPEAT = 10 * SECOND;
 
+    /** limitations.md: two SYN retransmissions, the second of which most systems send after 3 s. */
+    static final long REUSED_PORT = 7 * SECOND / 2;
+
     /** concepts/connections.md: a UDP flow must send within this time after its slot has moved. */
     static final long UDP_LEARNING = 10 * SECOND;
 

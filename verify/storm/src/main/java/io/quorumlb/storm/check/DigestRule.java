@@ -42,7 +42,7 @@ final class DigestRule {
         for (Reports.Cluster sample : run.reports.clusters()) {
             for (PoolStatus pool : sample.status().getPoolsList()) {
                 names.put(pool.getId(), pool.getName());
-                ids.merge(pool.getName(), pool.getId(), Math::min);
+                ids.putIfAbsent(pool.getName(), pool.getId());
             }
         }
         rule.checkLog(run.log, ids, names);

@@ -100,19 +100,15 @@ final class OutageCauses {
 
     private void addNodeFault(Impairment impairment, List<Span> noNodeLeft) {
         Episode episode = impairment.episode();
-        Span injection = new Span(episode.begin(), episode.active());
         if (!NodeFaults.SWITCH_LOST.contains(episode.kind()) && episode.kind() != Kind.PARTITION_CLIENT) {
             return;
         }
-        // Replies of direct pools bypass the nodes, so over BGP only the router has to react.
-        boolean routerOnly = !paths.isOwned(injection)
-                && service.during(injection).stream()
-                        .allMatch(settings -> settings.hasMode(Forwarding.FORWARDING_DIRECT));
-        List<Span> stalls = new ArrayList<>(routerOnly ? List.of() : run.nodes.commitStalls());
+        // In the BGP layout, the members of direct pools also reply through the gateway addresses.
+        List<Span> stalls = new ArrayList<>(run.nodes.commitStalls());
         stalls.addAll(noNodeLeft);
-        long reaction = routerOnly ? Bounds.ROUTE_WITHDRAWAL : Bounds.FAILOVER;
+        long reaction = Bounds.FAILOVER;
         boolean emptied = episode.kind() == Kind.RESTART_OVS || episode.kind() == Kind.WIPE_FLOWS;
-        if (emptied || (episode.kind() == Kind.PARTITION_CLIENT && !routerOnly)) {
+        if (emptied || episode.kind() == Kind.PARTITION_CLIENT) {
             // The node itself has to notice these, and to report them to the leader.
             reaction += emptied ? Bounds.FILLING : Bounds.LEAVING;
             run.nodes.all().stream()
@@ -169,7 +165,20 @@ final class OutageCauses {
                         .anyMatch(it -> it.getMaxNewConnectionsPerSecond() > 0)) {
             return Optional.of("connection rate limit");
         }
-        return Optional.empty();
+        return repeatsSynForReusedPort(loss) ? Optional.of("reused client port") : Optional.empty();
+    }
+
+    private boolean repeatsSynForReusedPort(Loss loss) {
+        Connection connection = loss.connection();
+        return connection.transport() == Transport.TCP
+                && loss.span().from() == connection.at()
+                && !loss.failed()
+                && loss.span().length() <= Bounds.REUSED_PORT
+                && paths.hasMode(Forwarding.FORWARDING_SOURCE_NAT, loss.span())
+                && !connection.source().isEmpty()
+                && service.connections.stream()
+                        .anyMatch(earlier -> earlier.end() <= connection.at()
+                                && earlier.source().equals(connection.source()));
     }
 
     private static boolean withdraws(List<Settings> settings) {

@@ -40,6 +40,9 @@ final class Storm {
     /** The part of a calm period that follows the convergence, so that the history shows a settled cluster. */
     private static final Duration SETTLED = Duration.ofSeconds(5);
 
+    /** One round with overlapping steps, and one with a single step. */
+    private static final int ROUNDS_MIN = 2;
+
     private static final Duration CATCH_UP = Duration.ofMinutes(1);
 
     /** The lab and the checkout that has its scripts. */
@@ -141,7 +144,11 @@ final class Storm {
     private void runRounds() {
         try (var clients = new Workers(this::fail)) {
             workload.start(clients, setup.slotFunction());
-            for (int i = 0; i < plan.rounds().size() && !stop.isRaised(); i++) {
+            // Slow recoveries cost the last rounds, not more time.
+            long end = recorder.now() + plan.length().minus(Round.CALM).toNanos() / 1_000;
+            for (int i = 0;
+                    i < plan.rounds().size() && !stop.isRaised() && (i < ROUNDS_MIN || recorder.now() < end);
+                    i++) {
                 progress.print("round %s of %s".formatted(i + 1, plan.rounds().size()));
                 runBurst(plan.rounds().get(i));
                 awaitCalm();

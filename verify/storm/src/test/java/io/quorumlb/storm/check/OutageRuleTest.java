@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.HeldAs;
 import io.quorumlb.storm.check.Finding.Step;
+import io.quorumlb.storm.history.Connection;
 import io.quorumlb.storm.history.Connection.Outcome;
 import io.quorumlb.storm.history.Disruption.Kind;
 import io.quorumlb.storm.history.History;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -143,16 +145,6 @@ class OutageRuleTest {
         assertBound("node fault", 33.6, 34, () -> new Scenario().fault(Kind.UNPLUG_NODE, 30, 60, "n1"));
     }
 
-    @Test
-    void directPoolOverBgpWaitsOnlyForTheRouter() {
-        assertBound(
-                "node fault",
-                31.6,
-                32,
-                () -> new Scenario(120, pool -> pool.setForwarding(Forwarding.FORWARDING_DIRECT))
-                        .fault(Kind.UNPLUG_NODE, 30, 60, "n1"));
-    }
-
     @ParameterizedTest
     @EnumSource(names = {"FORWARDING_DIRECT", "FORWARDING_SOURCE_NAT"})
     void ownedVipDependsOnlyOnItsOwner(Forwarding mode) {
@@ -182,6 +174,35 @@ class OutageRuleTest {
             })
     void controlPlaneFaultCausesNoOutage(Kind kind) {
         assertForbidden(scenario.fault(kind, 30, 60, "n1").failing(30.5, 30.5, Outcome.TIMEOUT));
+    }
+
+    @Test
+    void reusedClientPortMayDelayASourceNatHandshake() {
+        Supplier<Scenario> sourceNat =
+                () -> new Scenario(120, pool -> pool.setForwarding(Forwarding.FORWARDING_SOURCE_NAT));
+        assertAllowed(
+                "reused client port", sourceNat.get().add(handshake(10, 10.1)).add(handshake(30, 33.1)));
+        assertForbidden(sourceNat.get().add(handshake(10, 10.1)).add(handshake(30, 34.1)));
+        assertForbidden(sourceNat.get().add(handshake(30, 33.1)));
+        assertForbidden(scenario.add(handshake(10, 10.1)).add(handshake(30, 33.1)));
+    }
+
+    private static Connection handshake(double from, double to) {
+        long end = Scenario.micros(to);
+        return new Connection(
+                Scenario.micros(from),
+                end,
+                "web",
+                Connection.Transport.TCP,
+                Connection.Pattern.SHORT,
+                "192.0.2.1:40000",
+                OptionalLong.of(end),
+                "be1",
+                OptionalLong.of(end),
+                end,
+                Outcome.OK,
+                "",
+                List.of());
     }
 
     @Test
