@@ -256,7 +256,8 @@ class MembershipLifeCycleTest {
             cluster.found(2);
             TestNode nonVoter = cluster.join(N3, 3);
             cluster.setRole(N3, VotingRole.NON_VOTER);
-            cluster.await("the barrier passes", () -> nonVoter.log().readBarrier().join());
+            cluster.await(
+                    "the barrier passes", () -> nonVoter.log().readBarrier().join());
             assertEquals(cluster.leader().state().nodes(), nonVoter.state().nodes());
 
             cluster.node(cluster.leader().id().equals(N1) ? N2 : N1).close();

@@ -50,7 +50,9 @@ class RatisRecoveryTest {
             node.open();
             node.log().awaitReplay();
             // The record of the last commit may not have reached the disk.
-            assertTrue(node.state().revision() >= 59, () -> "revision " + node.state().revision());
+            assertTrue(
+                    node.state().revision() >= 59,
+                    () -> "revision " + node.state().revision());
         }
     }
 

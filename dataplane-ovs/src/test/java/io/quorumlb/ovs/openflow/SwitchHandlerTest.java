@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.timeout.IdleStateEvent;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Match;
-import io.netty.handler.timeout.IdleStateEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,8 @@ class SwitchHandlerTest {
     @Test
     void aSwitchCountsAsDeadOnlyAfterItHasMissedEchoRequests() {
         // As after a pause of the process, the timeout has already passed at the first check.
-        var channel = new EmbeddedChannel(new SwitchHandler(Duration.ofNanos(1), new OpenFlowCounters(), SwitchWatcher.none()));
+        var channel = new EmbeddedChannel(
+                new SwitchHandler(Duration.ofNanos(1), new OpenFlowCounters(), SwitchWatcher.none()));
         channel.writeInbound(new Message.Hello(1, 6, 1 << 6));
         for (int check = 0; check < 3; check++) {
             assertTrue(channel.isOpen());

@@ -10,13 +10,13 @@ import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.node.core.NodeCore;
+import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.proto.v1.AccessProto;
 import io.quorumlb.proto.v1.LinearizableReadRequest;
 import io.quorumlb.proto.v1.LinearizableReadResponse;
 import io.quorumlb.proto.v1.Role;
-import io.quorumlb.node.core.NodeCore;
-import io.quorumlb.node.core.state.NodeState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -72,7 +72,8 @@ class ReadConsistencyTest {
         try (var slow = new LaggingNode(site.node, new ChangeJournal())) {
             NodeState current = slow.watch.current();
             // A pause makes the node request a read barrier, as a start does.
-            slow.watch.publish(NodeCore.step(current, List.of(), current.steppedAt(), Duration.ofSeconds(2)).state());
+            slow.watch.publish(NodeCore.step(current, List.of(), current.steppedAt(), Duration.ofSeconds(2))
+                    .state());
             refused(Code.UNAVAILABLE, "has not caught up", () -> call(slow.channel, "ListPools", ""));
             slow.watch.publish(current);
             call(slow.channel, "ListPools", "");
