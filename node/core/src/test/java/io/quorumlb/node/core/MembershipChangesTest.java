@@ -7,17 +7,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.query.RemainingNodes;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.JoinProgress;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
+import io.quorumlb.node.core.report.state.TableStatus;
+import io.quorumlb.node.core.state.NodeEffect;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -57,6 +61,22 @@ class MembershipChangesTest {
                     .forEach(addresses::add);
         }
         return addresses;
+    }
+
+    @Test
+    void nodeThatJoinsWithItsOldFlowsFillsItsConnectionTableFirst() {
+        cluster.log.operator(new Command.SetConnectionTag(7));
+        cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
+        cluster.run(SECOND);
+        cluster.log.operator(new Command.SetNode(
+                Optional.of(member(N3)), member(N3).with(VotingRole.JOINING).withDisk("")));
+        cluster.restartControllers(N3);
+        cluster.node(N3).muted.add(NodeEffect.PullTable.class);
+        cluster.run(SECOND);
+
+        assertEquals(
+                TableStatus.FILLING,
+                cluster.node(N3).report().datapath().table().status());
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.node.api.write.FencedLog;
+import io.quorumlb.node.core.raft.state.LogState;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -50,7 +51,7 @@ class DivergedNodeTest {
         try (StandaloneNode node = StandaloneNode.leading()) {
             var now = new MonotonicTime(System.nanoTime());
             var step = new StepContext(node.watch.current(), now);
-            step.log = step.log.with(new Leadership.Leading(1), now);
+            step.log = step.log.with(new Leadership.Leading(1), now).with(LogState.Barrier.PASSED, now);
             step.committed = step.committed.withMismatch(difference);
             return step.state();
         }

@@ -99,6 +99,9 @@ final class ProductClasses {
                 .map(JavaCodeUnitAccess::getTarget)
                 .flatMap(called ->
                         Stream.concat(Stream.of(called.getRawReturnType()), called.getRawParameterTypes().stream()))
+                // ArchUnit does not resolve an array of a class that it has not imported.
+                .filter(passed ->
+                        !passed.isArray() || passed.tryGetComponentType().isPresent())
                 .map(JavaClass::getBaseComponentType);
     }
 
