@@ -90,6 +90,10 @@ final class ApiEndpoint {
      */
     Result call(
             Descriptors.MethodDescriptor method, Message request, NodeState state, List<Outcome.Rejected> rejections) {
+        if (!state.log().caughtUp() && state.leader().isPresent()) {
+            // Most calls would wait for the node to catch up, which it cannot do here.
+            return new Rejected(Status.UNAVAILABLE);
+        }
         watch.publish(state);
         replayed.clear();
         replayed.addAll(rejections);

@@ -108,12 +108,7 @@ public final class ReadConsistency {
      * @return false if no leader with a majority confirmed that within a second, or the call's deadline
      */
     public boolean passBarrier() throws InterruptedException {
-        // A quarter of a short deadline is left for the error to reach the caller.
-        long end = nanoTime.getAsLong()
-                + Optional.ofNullable(Context.current().getDeadline())
-                        .map(deadline -> Math.clamp(
-                                deadline.timeRemaining(TimeUnit.NANOSECONDS) / 4 * 3, 0, BARRIER_MAX.toNanos()))
-                        .orElse(BARRIER_MAX.toNanos());
+        long end = barrierDeadline();
         while (!tryBarrier(end)) {
             if (end - nanoTime.getAsLong() <= BARRIER_RETRY.toNanos()) {
                 return false;
@@ -124,12 +119,26 @@ public final class ReadConsistency {
         return true;
     }
 
+    /** As {@link #passBarrier}, but does not wait for another leader. */
+    public boolean tryBarrier() throws InterruptedException {
+        return tryBarrier(barrierDeadline());
+    }
+
     private boolean tryBarrier(long end) throws InterruptedException {
         try {
             return log.readBarrier().get(end - nanoTime.getAsLong(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException | ExecutionException _) {
             return false;
         }
+    }
+
+    private long barrierDeadline() {
+        // A quarter of a short deadline is left for the error to reach the caller.
+        return nanoTime.getAsLong()
+                + Optional.ofNullable(Context.current().getDeadline())
+                        .map(deadline -> Math.clamp(
+                                deadline.timeRemaining(TimeUnit.NANOSECONDS) / 4 * 3, 0, BARRIER_MAX.toNanos()))
+                        .orElse(BARRIER_MAX.toNanos());
     }
 
     /** A node that has started, joined or resumed may be far behind. Without a leader it serves what it has. */

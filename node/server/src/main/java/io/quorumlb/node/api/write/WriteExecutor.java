@@ -190,7 +190,7 @@ public final class WriteExecutor {
 
     /** Returns true once this node has published everything that was committed before the call. */
     private boolean catchUp() throws InterruptedException {
-        if (watch.current().leader().isEmpty() || !reads.passBarrier()) {
+        if (watch.current().leader().isEmpty() || !reads.tryBarrier()) {
             return false;
         }
         reads.awaitCurrent();
