@@ -41,6 +41,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(240)
 class EmptyPoolPacketsTest {
     private static final int TRIES = 12;
+
+    /** The client's ports are random. With this many, they miss one of two members once in 10^19 times. */
+    private static final int TRIES_FOR_ALL_MEMBERS = 64;
+
     private static final int ROUNDS = 6;
     private static final String REFUSED = "nothing ConnectionRefusedError [Errno 111] Connection refused";
 
@@ -112,14 +116,18 @@ class EmptyPoolPacketsTest {
 
     /** Returns who answered at TCP port 80 of the first VIP, by address; "nothing" stands for a try without answer. */
     private static Set<String> answers(IpFamily family) {
+        return answers(family, TRIES_FOR_ALL_MEMBERS);
+    }
+
+    private static Set<String> answers(IpFamily family, int tries) {
         List<String> lines = lab.ask(
                 lab.router(),
                 "tcp",
                 DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1),
                 DualStackFixture.vip(family, 1),
                 80,
-                TRIES);
-        assertEquals(TRIES, lines.size());
+                tries);
+        assertEquals(tries, lines.size());
         return lines.stream()
                 .map(line -> line.startsWith("nothing") ? "nothing" : line.split(" ", -1)[1])
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -138,7 +146,7 @@ class EmptyPoolPacketsTest {
     void dropGivesNoAnswerAndIsCounted(IpFamily family) throws Exception {
         install(EmptyPoolFixture.empty(_ -> new EmptyPolicy.Drop()));
         long before = failClosed(DualStackFixture.pool(family, Role.PORTS));
-        assertEquals(Set.of("nothing"), answers(family));
+        assertEquals(Set.of("nothing"), answers(family, TRIES));
         assertTrue(failClosed(DualStackFixture.pool(family, Role.PORTS)) - before >= TRIES);
     }
 
