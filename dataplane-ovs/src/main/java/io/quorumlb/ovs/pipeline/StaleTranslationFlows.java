@@ -12,6 +12,7 @@ import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.Nat;
 import java.util.List;
 
 /**
@@ -38,18 +39,25 @@ final class StaleTranslationFlows {
         for (Match syn : List.of(oldClientSide, oldMemberSide)) {
             flows.add(PipelineTable.TRANSLATED, 207, syn, SourceNatFlows.COOKIE, markAndForward.apply());
         }
+        Action untranslate =
+                new Action.Conntrack(zones.clientSide(), Action.Conntrack.NO_RECIRCULATION).with(Nat.EXISTING);
         flows.add(
                 PipelineTable.MEMBER_REPLY,
                 110,
                 SourceNatState.valid(TcpFlags.synAck(family), SourceNatState.REPLY)
                         .with(Field.CT_MARK, KNOWN | REUSED, KNOWN | REUSED),
                 SourceNatFlows.COOKIE,
-                new ActionList(delete(zones.memberSide()), delete(zones.clientSide())).apply());
+                new ActionList(
+                                new Action.Clone(List.of(delete(zones.memberSide()))),
+                                new Action.Clone(List.of(untranslate, delete(zones.clientSide()))))
+                        .apply());
     }
 
-    /** A forced commit deletes an entry of the opposite direction, and a SYN-ACK cannot create one. */
+    /**
+     * A forced commit deletes an entry of the opposite direction, and a SYN-ACK cannot create one. Open vSwitch 3.1
+     * recognizes that direction only in a packet that the same zone has just translated.
+     */
     private static Action delete(int zone) {
-        return new Action.Clone(
-                List.of(new Action.Conntrack(zone, Action.Conntrack.NO_RECIRCULATION, true, true, List.of())));
+        return new Action.Conntrack(zone, Action.Conntrack.NO_RECIRCULATION, true, true, List.of());
     }
 }

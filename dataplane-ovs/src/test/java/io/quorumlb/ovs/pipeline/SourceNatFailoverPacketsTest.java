@@ -49,6 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -262,10 +263,11 @@ public class SourceNatFailoverPacketsTest {
         }
     }
 
-    /** Node 1 sees the member's FIN, and the client's only as a copy. */
+    /** Node 1 sees the member's FIN, and the client's only as a copy. Their order decides the state of its entries. */
     @ParameterizedTest
-    @EnumSource
-    void reusedClientPortInheritsNoTimeoutFromAConnectionThatClosedElsewhere(IpFamily tested) throws DatapathException {
+    @CsvSource({"IPV4, true", "IPV4, false", "IPV6, true", "IPV6, false"})
+    void reusedClientPortInheritsNoTimeoutFromAConnectionThatClosedElsewhere(IpFamily tested, boolean memberFirst)
+            throws DatapathException {
         family = tested;
         serve(pool(1));
         ConntrackZones zones = intent(1, List.of(), List.of()).zones();
@@ -274,7 +276,9 @@ public class SourceNatFailoverPacketsTest {
             Connection first = connect(net.client(), 80);
             awaitEverywhere(first.port(), entry -> true);
             steer(2, 1);
-            first.server().hangUp(first.greeting());
+            if (memberFirst) {
+                first.server().hangUp(first.greeting());
+            }
             net.client().finish(first.greeting());
             awaitEverywhere(first.port(), entry -> entry.is(ConnectionEntry.CLOSED));
             net.client().reset(first.greeting());
