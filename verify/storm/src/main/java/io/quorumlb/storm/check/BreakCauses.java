@@ -117,11 +117,18 @@ final class BreakCauses {
                                 .anyMatch(pool -> pool.getOnFailure() != OnFailure.ON_FAILURE_DRAIN));
     }
 
-    /** Adds the generations that may have removed a host because of a failure. */
+    /**
+     * Adds the generations that may have removed a host because of a failure. A connection breaks with its client's next
+     * packet, which can come at any time until the host is eligible again.
+     */
     private void addVerdicts(Span failure, String host, Step origin, Predicate<Connection> applies) {
-        verdicts.stream()
-                .filter(failure.widen(0, EVIDENCE)::overlaps)
-                .forEach(verdict -> add("member failed its health check", installing(verdict), host, origin, applies));
+        verdicts.stream().filter(failure.widen(0, EVIDENCE)::overlaps).forEach(verdict -> {
+            List<Span> spans = new ArrayList<>(installing(verdict));
+            members.ineligible(host).stream()
+                    .filter(verdict::overlaps)
+                    .forEach(out -> spans.add(new Span(verdict.from(), out.to())));
+            add("member failed its health check", spans, host, origin, applies);
+        });
     }
 
     private List<Span> installing(Span commit) {

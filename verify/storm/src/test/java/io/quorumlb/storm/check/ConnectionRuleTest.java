@@ -69,6 +69,14 @@ class ConnectionRuleTest {
     }
 
     @Test
+    void connectionBreaksWithItsNextPacketWhileItsMemberIsDown() {
+        assertAllowed(
+                "failed its health check",
+                reset(nat().fault(Kind.PAUSE_MEMBER, 15, 31, "be1").generation(16.9, HEALTH)));
+        assertForbidden(reset(nat().fault(Kind.PAUSE_MEMBER, 15, 20, "be1").generation(16.9, HEALTH)));
+    }
+
+    @Test
     void blindNodesRemoveNoMemberWhileOneNodeSeesIt() {
         assertForbidden(
                 reset(nat().fault(Kind.BLIND_OBSERVER, 29, 40, "n1", "n2").generation(31.9, HEALTH)));
