@@ -108,6 +108,12 @@ class InstallWaitTest {
     }
 
     @Test
+    void slowResponseDoesNotEndTheWaitBeforeItsTimeout() {
+        node.answersAfter(Duration.ofMillis(2500), "WaitForGeneration", PROVEN);
+        CommandResult.at(node, "member drain web/be1 --timeout 60s").endsWith(ExitCode.SUCCESS);
+    }
+
+    @Test
     void lostProofLeavesTheWriteCommitted() {
         node.fails("WaitForGeneration", Status.UNAVAILABLE.withDescription("stopping"));
         CommandResult.at(node, "member drain web/be1")

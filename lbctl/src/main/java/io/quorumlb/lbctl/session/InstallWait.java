@@ -14,9 +14,6 @@ final class InstallWait {
     /** The maximum wait of one call, so that progress is printed and failover is possible. */
     private static final Duration SLICE = Duration.ofSeconds(1);
 
-    /** Added to the call's wait time, so that the response with the pending nodes can still arrive. */
-    private static final Duration GRACE = Duration.ofSeconds(1);
-
     private final ClusterClient client;
     private final TimeBudget budget;
     private final Console console;
@@ -70,7 +67,7 @@ final class InstallWait {
         // 0 would select the node's default timeout.
         int millis = (int) Math.max(1, slice.toMillis());
         try {
-            return client.readEach(slice.plus(GRACE), stub -> stub.waitForGeneration(target.toRequest(millis)));
+            return client.poll(stub -> stub.waitForGeneration(target.toRequest(millis)));
         } catch (CommandFailure e) {
             if (e.code() != ExitCode.UNKNOWN) {
                 throw e;
