@@ -171,12 +171,12 @@ class RaftMembershipTest {
     }
 
     @Test
-    void whoHasNoVoteIsNoMajority() throws Exception {
+    void nonVoterDoesNotCountTowardsTheQuorum() throws Exception {
         TestNode n4 = open(N4, peers, LogStart.JOIN);
         change(N4, VotingRole.NON_VOTER, "first");
         write();
         n4.awaitState(leader().state());
-        assertTrue(n4.confirmed(), "it knows how far the log is");
+        assertTrue(n4.confirmed(), "a non-voter passes a read barrier");
         TestNode last = leader();
         nodes.values().stream().filter(node -> node != last && node != n4).forEach(TestNode::close);
         assertTrue(!(last.propose(TestCluster.segment(99)) instanceof ProposeOutcome.Committed));

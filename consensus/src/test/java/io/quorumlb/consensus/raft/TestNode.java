@@ -7,6 +7,7 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RejectedPeer;
+import io.quorumlb.testing.Retry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -148,14 +149,9 @@ final class TestNode {
         return get(log().readBarrier());
     }
 
-    /** Returns true once a barrier has completed. It gives up after 2 s, which a busy machine may need: a node asks again, too. */
+    /** Returns true once a barrier has passed. A barrier fails at once during an election, so this retries as a node does. */
     boolean confirmed() throws Exception {
-        for (int asked = 0; asked < 5; asked++) {
-            if (barrier()) {
-                return true;
-            }
-        }
-        return false;
+        return Retry.succeeds(this::barrier);
     }
 
     boolean handOver(Optional<NodeId> to) throws Exception {

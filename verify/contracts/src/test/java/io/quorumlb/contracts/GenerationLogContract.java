@@ -18,6 +18,7 @@ import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.testing.Retry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -34,9 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class GenerationLogContract {
     /** More than a log keeps that takes a snapshot every 20 entries. */
     private static final int MANY = 120;
-
-    /** How often a log is asked for what it gives up after a second or two: a busy machine may need longer. */
-    private static final int TRIES = 5;
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it
@@ -178,12 +176,7 @@ abstract class GenerationLogContract {
 
     /** Returns true once a barrier has completed; asks again as a node does. */
     boolean confirmed(NodeId node) throws Exception {
-        for (int asked = 0; asked < TRIES; asked++) {
-            if (barrier(node)) {
-                return true;
-            }
-        }
-        return false;
+        return Retry.succeeds(() -> barrier(node));
     }
 
     static Command segment(int number) {

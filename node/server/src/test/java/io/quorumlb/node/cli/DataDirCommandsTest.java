@@ -21,6 +21,7 @@ import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.ConfigurationFileTest;
 import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.testing.Retry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -141,7 +142,7 @@ class DataDirCommandsTest {
         }
         commit(logs, new Command.SetFeatureLevel(FeatureLevel.known()));
         commit(logs, segment(1));
-        assertTrue(logs.getFirst().log.readBarrier().get(20, TimeUnit.SECONDS));
+        assertTrue(Retry.succeeds(() -> logs.getFirst().log.readBarrier().get(20, TimeUnit.SECONDS)));
         assertSays(run(1, "recover", file("n1").toString()), "the node is running", "systemctl stop quorumlb-node");
         logs.getFirst().close();
         assertSays(
