@@ -20,13 +20,16 @@ import io.quorumlb.ovs.pipeline.PipelineTable;
 import io.quorumlb.ovs.pipeline.SlotFunctions;
 import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 
 /**
  * Measures the slots that a switch assigns to packets. The flow table hashes are traced, which has no side effects. The
@@ -35,9 +38,10 @@ import java.util.regex.Pattern;
  */
 final class SlotProbe {
     private static final Pattern REGISTER_WRITE = Pattern.compile("NXM_NX_REG([123])\\[\\] is now (0x[0-9a-f]+|0)");
-    /** Enough pipelining to keep the switch busy, without delaying other clients' calls for long. */
-    private static final int MAX_TRACES_IN_FLIGHT = 20;
+    /** A call costs the switch far more than a hash. The actions of one trace must fit into 64 KiB. */
+    private static final int TUPLES_PER_TRACE = 100;
 
+    private static final int TRACE_LINES_SHOWN = 20;
     private static final List<HashFields> FIELDS = List.of(HashFields.values());
     private static final List<Field> REGISTERS = List.of(Field.REG1, Field.REG2, Field.REG3);
 
@@ -81,22 +85,19 @@ final class SlotProbe {
      * Returns the slots from the flow table hashes: one per tuple and choice of hash fields. The salt varies with the
      * tuple.
      */
-    List<Integer> traceSlots(List<Tuple> tuples) throws DatapathException {
-        List<Integer> slots = new ArrayList<>(tuples.size() * FIELDS.size());
+    private List<Integer> traceSlots(List<Tuple> tuples) throws DatapathException {
+        SortedMap<Integer, List<Integer>> slots = new TreeMap<>();
         try (var control = UnixControl.open(bridge.controlSocket(), bridge.timeout())) {
-            Deque<UnixControl.PendingCall> inFlight = new ArrayDeque<>(MAX_TRACES_IN_FLIGHT);
-            for (int index = 0; index < tuples.size(); index++) {
-                if (inFlight.size() == MAX_TRACES_IN_FLIGHT) {
-                    slots.addAll(parseSlots(inFlight.removeFirst().result()));
+            for (List<Integer> batch : batches(tuples)) {
+                String actions = batch.stream()
+                        .map(index -> rewrite(tuples.get(index)) + "," + actions(Corpus.tableBasis(index)))
+                        .collect(Collectors.joining(","));
+                String trace = control.call(
+                        "ofproto/trace-packet-out", bridge.name(), flowSyntax(tuples.get(batch.getFirst())), actions);
+                List<Integer> traced = parseSlots(trace, batch.size() * FIELDS.size());
+                for (int i = 0; i < batch.size(); i++) {
+                    slots.put(batch.get(i), traced.subList(i * FIELDS.size(), (i + 1) * FIELDS.size()));
                 }
-                inFlight.addLast(control.begin(
-                        "ofproto/trace-packet-out",
-                        bridge.name(),
-                        flowSyntax(tuples.get(index)),
-                        actions(Corpus.tableBasis(index))));
-            }
-            for (UnixControl.PendingCall trace : inFlight) {
-                slots.addAll(parseSlots(trace.result()));
             }
         } catch (UnixControlException failed) {
             throw new DatapathException(
@@ -104,7 +105,27 @@ final class SlotProbe {
                     "cannot trace on bridge " + bridge.name() + ": " + failed.getMessage(),
                     failed);
         }
-        return slots;
+        return slots.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** Groups the tuples' indexes. One trace can rewrite addresses and ports, but not the family or the protocol. */
+    private static List<List<Integer>> batches(List<Tuple> tuples) {
+        return IntStream.range(0, tuples.size())
+                .boxed()
+                .collect(Collectors.groupingBy(index -> packetType(tuples.get(index))))
+                .values()
+                .stream()
+                .flatMap(indexes -> indexes.stream().gather(Gatherers.windowFixed(TUPLES_PER_TRACE)))
+                .toList();
+    }
+
+    /** Returns the actions that turn a packet of the same type into the tuple's. */
+    private static String rewrite(Tuple tuple) {
+        String network = tuple.source().family() == IpFamily.IPV4 ? "->ip" : "->ipv6";
+        String transport = tuple.protocol() == Tuple.TCP ? "->tcp" : "->udp";
+        return "set_field:" + tuple.source() + network + "_src,set_field:" + tuple.destination() + network
+                + "_dst,set_field:" + tuple.sourcePort() + transport + "_src,set_field:" + tuple.destinationPort()
+                + transport + "_dst";
     }
 
     private static String actions(int basis) {
@@ -120,38 +141,31 @@ final class SlotProbe {
         return String.join(",", actions);
     }
 
-    private static List<Integer> parseSlots(String trace) throws DatapathException {
-        List<Integer> slots = new ArrayList<>(FIELDS.size());
+    private static List<Integer> parseSlots(String trace, int expected) throws DatapathException {
+        List<Integer> slots = new ArrayList<>(expected);
         Matcher matcher = REGISTER_WRITE.matcher(trace);
         while (matcher.find()) {
             slots.add(Integer.decode(matcher.group(2)));
         }
-        if (slots.size() != FIELDS.size()) {
+        if (slots.size() != expected) {
             throw new DatapathException(
                     DatapathException.Outcome.UNKNOWN,
-                    "expected %d slots in a trace, got %d: %s".formatted(FIELDS.size(), slots.size(), trace.strip()));
+                    "expected %d slots in a trace, got %d: %s"
+                            .formatted(
+                                    expected,
+                                    slots.size(),
+                                    trace.lines().limit(TRACE_LINES_SHOWN).collect(Collectors.joining(" "))));
         }
         return slots;
     }
 
-    /** Formats a packet in {@code ovs-ofctl} syntax. */
-    String flowSyntax(Tuple tuple) {
-        String protocol = tuple.protocol() == Tuple.TCP ? "tcp" : "udp";
-        boolean ipv4 = tuple.source().family() == IpFamily.IPV4;
-        return "in_port=CONTROLLER,dl_src=%s,dl_dst=%s,%s%s,%s=%s,%s=%s,nw_ttl=64,%s_src=%d,%s_dst=%d"
-                .formatted(
-                        source,
-                        destination,
-                        protocol,
-                        ipv4 ? "" : "6",
-                        ipv4 ? "nw_src" : "ipv6_src",
-                        tuple.source(),
-                        ipv4 ? "nw_dst" : "ipv6_dst",
-                        tuple.destination(),
-                        protocol,
-                        tuple.sourcePort(),
-                        protocol,
-                        tuple.destinationPort());
+    /** Formats a packet of the tuple's type in {@code ovs-ofctl} syntax. */
+    private String flowSyntax(Tuple tuple) {
+        return "in_port=CONTROLLER,dl_src=%s,dl_dst=%s,%s,nw_ttl=64".formatted(source, destination, packetType(tuple));
+    }
+
+    private static String packetType(Tuple tuple) {
+        return (tuple.protocol() == Tuple.TCP ? "tcp" : "udp") + (tuple.source().family() == IpFamily.IPV4 ? "" : "6");
     }
 
     /**
