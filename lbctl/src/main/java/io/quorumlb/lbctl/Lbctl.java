@@ -22,6 +22,11 @@ import picocli.CommandLine.ParseResult;
 
 /** The entry point of the quorumlb command-line client. */
 final class Lbctl {
+    static {
+        // picocli would initialize JDBC and all date and time types, for converters that no option uses.
+        System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
+    }
+
     private Lbctl() {}
 
     /**

@@ -139,7 +139,7 @@ final class ClusterClient implements AutoCloseable {
     /** Prints the warnings of any response that has the field. */
     private void printWarnings(Object response) {
         if (response instanceof Message message) {
-            FieldDescriptor field = message.getDescriptorForType().findFieldByName("warnings");
+            FieldDescriptor field = MessageFields.find(message, "warnings").orElse(null);
             if (field != null
                     && field.getJavaType() == FieldDescriptor.JavaType.STRING
                     && message.getField(field) instanceof List<?> warnings) {

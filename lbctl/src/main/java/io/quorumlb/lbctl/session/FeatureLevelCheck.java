@@ -53,7 +53,7 @@ final class FeatureLevelCheck implements ClientInterceptor {
     }
 
     private static boolean isWrite(Message request) {
-        return request.getDescriptorForType().findFieldByName("options") != null;
+        return MessageFields.find(request, "options").isPresent();
     }
 
     private static Stream<Requirement> requirements(Object value) {

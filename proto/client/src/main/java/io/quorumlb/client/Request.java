@@ -27,7 +27,10 @@ record Request(String method, ByteString body, Optional<String> requestId, Durat
      * if it has none.
      */
     static Request of(MethodDescriptor<?, ?> method, Message message) {
-        FieldDescriptor field = message.getDescriptorForType().findFieldByName("options");
+        // The API's descriptors are slow to build, and a short-lived program that only reads does not need them.
+        String name = method.getFullMethodName();
+        boolean query = name.contains("/Get") || name.contains("/List");
+        FieldDescriptor field = query ? null : message.getDescriptorForType().findFieldByName("options");
         if (field == null || !(message.getField(field) instanceof WriteOptions options) || isDryRun(message)) {
             return new Request(
                     method.getFullMethodName(), message.toByteString(), Optional.empty(), serverWait(message));
