@@ -9,6 +9,7 @@ import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,13 +37,16 @@ final class Main {
     /** Runs a command line and returns the exit code. */
     static int run(List<String> arguments, Environment environment) {
         PrintStream err = environment.err();
-        CommandLine root = commandLine();
         try {
-            return parse(root, arguments).run(environment).status();
+            // A service manager passes only a path. Building the parser would delay each restart of the controller.
+            boolean onlyPath = arguments.size() == 1 && arguments.getFirst().startsWith("/");
+            NodeCommand selected =
+                    onlyPath ? RunCommand.of(Path.of(arguments.getFirst())) : parse(commandLine(), arguments);
+            return selected.run(environment).status();
         } catch (IllegalArgumentException e) {
             String command = arguments.stream()
                     .limit(1)
-                    .filter(root.getSubcommands()::containsKey)
+                    .filter(commandLine().getSubcommands()::containsKey)
                     .map(name -> name + " ")
                     .collect(Collectors.joining());
             err.printf("lbnode: %s%nRun 'lbnode %s--help' for usage.%n", e.getMessage(), command);

@@ -66,6 +66,13 @@ final class RunCommand implements NodeCommand {
             description = "Print the version.")
     private boolean version;
 
+    /** Returns the command that runs the node of a configuration file. */
+    static RunCommand of(Path file) {
+        var command = new RunCommand();
+        command.file = Optional.of(file);
+        return command;
+    }
+
     @Override
     public ExitCode run(Environment environment) throws ConfigurationException, InterruptedException {
         Path path = file.orElseThrow(() -> new IllegalArgumentException("expected a configuration file or a command"));
