@@ -12,7 +12,7 @@ comma := ,
 space := $() $()
 selection = $(if $(TESTS),-Dtest='$(subst $(space),$(comma),$(TESTS))' -Dit.test='$(subst $(space),$(comma),$(TESTS))')
 BENCH := verify/benchmarks
-.PHONY: help build dev package test-package install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-dataplane bench-connections bench-api bench-vip chaos soak storms
+.PHONY: help build dev package test-package install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-dataplane bench-connections bench-api bench-node bench-vip chaos soak storms
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -93,6 +93,9 @@ bench-connections: ## count the connections that changes and node events break, 
 
 bench-api: ## measure the API of the running lab with 10,000 members
 	@$(BENCH)/bench-api
+
+bench-node: ## measure idle CPU, memory and controller restarts in the running lab (three minutes)
+	@$(BENCH)/bench-node
 
 bench-vip: ## measure VIP failover in the running flat lab, beside keepalived with HAProxy (as root)
 	@$(BENCH)/bench-vip
