@@ -11,6 +11,7 @@ import io.quorumlb.node.core.state.Step;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -44,7 +45,8 @@ final class SimNode {
     private int frozen;
     private long frozenSince;
     private boolean stepPlanned;
-    private boolean tickPlanned;
+    private long tickAt = Long.MAX_VALUE;
+    private Duration frozenSinceStep = Duration.ZERO;
     private long steppedAt;
     private long indexWhenWoken;
     private int gossipWaiting;
@@ -153,6 +155,7 @@ final class SimNode {
     void thaw() {
         frozen--;
         if (frozen == 0) {
+            frozenSinceStep = frozenSinceStep.plus(now().since(clock.at(frozenSince)));
             world.thawed(world.scheduler.nowNanos() - frozenSince);
             disturbedAt = world.scheduler.nowNanos();
             world.log.thaw(this);
@@ -188,16 +191,25 @@ final class SimNode {
         }
     }
 
+    /** Wakes an idle node at its deadline, and an active one after the world's tick, which stands for a slow host. */
     private void planTick() {
-        if (!tickPlanned) {
-            tickPlanned = true;
-            world.scheduler.at(steppedAt + world.settings.tick().toNanos(), () -> {
-                tickPlanned = false;
-                if (world.scheduler.nowNanos() - steppedAt
-                        >= world.settings.tick().toNanos()) {
-                    step();
-                } else {
-                    planTick();
+        long sleep = state.schedule().wakeAt().since(state.steppedAt()).toNanos();
+        long due = steppedAt
+                + Math.max(
+                        sleep,
+                        state.schedule().idle() ? 0 : world.settings.tick().toNanos());
+        if (due < tickAt) {
+            tickAt = Math.max(due, world.scheduler.nowNanos() + HANDLING_PER_FIVE_NODES.toNanos());
+            long planned = tickAt;
+            long after = steppedAt;
+            world.scheduler.at(planned, () -> {
+                if (tickAt == planned) {
+                    tickAt = Long.MAX_VALUE;
+                    if (steppedAt == after) {
+                        step();
+                    } else {
+                        planTick();
+                    }
                 }
             });
         }
@@ -210,7 +222,11 @@ final class SimNode {
         List<NodeEvent> events = inbox.isEmpty() ? List.of(new NodeEvent.Tick()) : List.copyOf(inbox);
         inbox.clear();
         gossipWaiting = 0;
-        if (now().since(clock.at(steppedAt)).compareTo(PAUSE) > 0) {
+        Duration slept = now().since(state.steppedAt());
+        // The pause detector has the resolution of one tick.
+        Duration paused = Collections.min(List.of(slept, frozenSinceStep.plus(world.settings.tick())));
+        frozenSinceStep = Duration.ZERO;
+        if (paused.compareTo(PAUSE) > 0) {
             woken();
         }
         steppedAt = world.scheduler.nowNanos();
@@ -221,7 +237,7 @@ final class SimNode {
         world.checks.before(this, events);
         Step step;
         try {
-            step = NodeCore.step(state, taken, now());
+            step = NodeCore.step(state, taken, now(), paused, slept);
         } catch (RuntimeException e) {
             throw new InvariantViolation(
                     Invariant.CORE_NEVER_THROWS,

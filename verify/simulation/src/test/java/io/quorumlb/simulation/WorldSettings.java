@@ -28,7 +28,7 @@ import java.util.OptionalInt;
  * @param slots the slot count M
  * @param monitor the members' health monitor
  * @param guards the pool's safety limits
- * @param tick the longest time between two steps of a node
+ * @param tick the longest time between two steps of an active node
  * @param electionMin the shortest election timeout
  * @param electionMax the longest election timeout
  * @param faults the length of the period in which faults start

@@ -37,7 +37,8 @@ import java.util.List;
  * The node's decision logic: a pure function from state, events and time to the next state and its effects. An
  * exception in an event handler or a task is {@linkplain Containment contained}.
  *
- * <p>A step detects a process pause, handles its events in order, and then runs each {@link StepPhase}.
+ * <p>A step detects a process pause, handles its events in order, and then runs each {@link StepPhase}, unless
+ * {@link StepScheduler} finds nothing to do.
  */
 public final class NodeCore {
     private NodeCore() {}
@@ -50,7 +51,7 @@ public final class NodeCore {
      * @param now the current time, never earlier than that of the previous step
      */
     public static Step step(NodeState state, List<NodeEvent> events, MonotonicTime now) {
-        return step(state, events, now, now.since(state.steppedAt()));
+        return step(state, events, now, now.since(state.steppedAt()), Duration.ZERO);
     }
 
     /**
@@ -58,15 +59,26 @@ public final class NodeCore {
      *
      * @param paused the longest time since the previous step during which no thread of the process ran; a slow step
      *     does not count as a pause
+     * @param slept the time since the previous step for which the caller waited with no event queued
      */
-    public static Step step(NodeState state, List<NodeEvent> events, MonotonicTime now, Duration paused) {
+    public static Step step(
+            NodeState state, List<NodeEvent> events, MonotonicTime now, Duration paused, Duration slept) {
         var step = new StepContext(state, now);
+        // A pause during the sleep leaves messages in the sockets.
+        step.queueDelay =
+                now.since(state.steppedAt()).minus(slept.compareTo(paused) > 0 ? slept.minus(paused) : Duration.ZERO);
         // Pauses come first: the events may have been queued during one and must not be taken as fresh.
         RaftLogFollower.detectPause(step, paused);
         GossipExchange.detectStall(step);
         events.forEach(event -> receiveContained(step, event));
-        for (StepPhase phase : StepPhase.values()) {
-            phase.run(step);
+        StepScheduler.Urgency urgency = StepScheduler.urgency(state, events);
+        if (StepScheduler.tasksAreDue(step, urgency)) {
+            for (StepPhase phase : StepPhase.values()) {
+                phase.run(step);
+            }
+            StepScheduler.onTasksRan(step, urgency);
+        } else {
+            StepScheduler.onTasksSkipped(step);
         }
         return step.finish();
     }
@@ -84,7 +96,7 @@ public final class NodeCore {
         step.inputReceived |= event instanceof NodeEvent.GossipReceived || event instanceof NodeEvent.ProposalFinished;
         switch (event) {
             case NodeEvent.Tick _ -> {
-                // Every step checks the timers.
+                // The tasks check their own timers.
             }
             case NodeEvent.ProbeFinished(int memberId, long number, ProbeResult result) ->
                 ProbeScheduler.onProbeFinished(step, memberId, number, result);

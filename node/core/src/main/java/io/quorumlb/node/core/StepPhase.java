@@ -112,7 +112,7 @@ enum StepPhase {
     PUBLISH(new Task("gossip", GossipExchange::tick));
 
     /**
-     * A periodic task. It runs in every step and checks its own timers.
+     * A periodic task. It checks its own timers; {@link StepScheduler} decides how often.
      *
      * @param name identifies the task in defect reports
      */

@@ -149,6 +149,17 @@ public final class NodeDriver {
         }
     }
 
+    /** Takes a step only if the node's loop would: for an event, or at its deadline. */
+    void stepIfDue(MonotonicTime now) {
+        if (frozen) {
+            return;
+        }
+        prepare(now);
+        if (!events.isEmpty() || now.reached(state.schedule().wakeAt())) {
+            finish(NodeCore.step(state, events, now, Duration.ZERO, now.since(state.steppedAt())), now);
+        }
+    }
+
     /** Takes what has come in. */
     public void prepare(MonotonicTime now) {
         later.removeIf(event -> now.reached(event.at()) && inbox.add(event.event()));

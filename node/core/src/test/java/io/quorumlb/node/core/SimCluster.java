@@ -131,6 +131,12 @@ final class SimCluster {
         nodes.values().forEach(node -> node.step(now));
     }
 
+    /** Advances the clock, and steps only the nodes that have an event or have reached their deadline. */
+    void tickDueNodes(Duration step) {
+        now = now.plus(step);
+        nodes.values().forEach(node -> node.stepIfDue(now));
+    }
+
     void run(Duration time) {
         MonotonicTime end = now.plus(time);
         while (!now.reached(end)) {

@@ -18,7 +18,6 @@ import org.slf4j.LoggerFactory;
 /** A node's event loop: takes events, steps the core, publishes the state and dispatches the effects. */
 public final class NodeLoop {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
-    private static final Duration TICK = Duration.ofMillis(20);
     private static final Duration SLOW_STEP = Duration.ofMillis(200);
 
     private final Inbox inbox;
@@ -66,10 +65,12 @@ public final class NodeLoop {
         List<NodeEvent> events = new ArrayList<>();
         NodeState state = watch.current();
         while (true) {
-            inbox.take(events, TICK);
+            var waitsSince = new MonotonicTime(nanoTime.getAsLong());
+            inbox.take(events, state.schedule().wakeAt().since(waitsSince));
             Duration pause = pauseDetector.longestGap();
             long start = nanoTime.getAsLong();
-            Step step = NodeCore.step(state, events, new MonotonicTime(start), pause);
+            var now = new MonotonicTime(start);
+            Step step = NodeCore.step(state, events, now, pause, now.since(waitsSince));
             state = step.state();
             watch.publish(state);
             step.effects().forEach(performer);

@@ -72,8 +72,9 @@ class ReadConsistencyTest {
         try (var slow = new LaggingNode(site.node, new ChangeJournal())) {
             NodeState current = slow.watch.current();
             // A pause makes the node request a read barrier, as a start does.
-            slow.watch.publish(NodeCore.step(current, List.of(), current.steppedAt(), Duration.ofSeconds(2))
-                    .state());
+            slow.watch.publish(
+                    NodeCore.step(current, List.of(), current.steppedAt(), Duration.ofSeconds(2), Duration.ZERO)
+                            .state());
             refused(Code.UNAVAILABLE, "has not caught up", () -> call(slow.channel, "ListPools", ""));
             slow.watch.publish(current);
             call(slow.channel, "ListPools", "");

@@ -17,6 +17,7 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +69,15 @@ public final class PeerPathProbe {
                 probe(step, node, hubs.isSpoke() ? SPOKE_PERIOD : PERIOD);
             }
         }
+    }
+
+    /** Returns the time at which the first peer counts as silent unless its heartbeat arrives; empty without peers. */
+    public static Optional<MonotonicTime> nextTimeout(StepContext step) {
+        Hubs hubs = Hubs.of(step);
+        return step.settings.nodes().stream()
+                .filter(node -> !node.equals(step.settings.self()))
+                .map(node -> step.now.plus(SILENT.plus(hubs.relayDelay(node)).minus(silence(step, node))))
+                .reduce(MonotonicTime::min);
     }
 
     /**

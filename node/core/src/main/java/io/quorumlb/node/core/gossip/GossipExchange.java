@@ -41,10 +41,7 @@ public final class GossipExchange {
 
     private static final Duration REQUEST_RETRY = Duration.ofMillis(200);
 
-    /**
-     * Steps are normally at most one tick apart. After a longer gap, incoming messages may have been queued for as
-     * long.
-     */
+    /** After a longer queueing delay, old messages may keep arriving in the following steps. */
     private static final Duration STALL = Duration.ofMillis(200);
 
     private static final Duration STALL_WINDOW = Duration.ofSeconds(1);
@@ -57,9 +54,9 @@ public final class GossipExchange {
 
     private GossipExchange() {}
 
-    /** Records a long gap since the previous step as the possible queueing delay of incoming messages. */
+    /** Records a long queueing delay, so that it also applies to the messages of the following steps. */
     public static void detectStall(StepContext step) {
-        Duration gap = step.now.since(step.previousStepAt);
+        Duration gap = step.queueDelay;
         if (gap.compareTo(STALL) > 0) {
             Duration longest = gap.compareTo(maxQueueDelay(step)) > 0 ? gap : maxQueueDelay(step);
             step.gossip = step.gossip.stalled(longest, step.now.plus(STALL_WINDOW));
@@ -68,7 +65,7 @@ public final class GossipExchange {
 
     /** Returns an upper bound on the time that a message was queued before this step. */
     private static Duration maxQueueDelay(StepContext step) {
-        Duration gap = step.now.since(step.previousStepAt);
+        Duration gap = step.queueDelay;
         Duration stall = step.now.reached(step.gossip.stallAppliesUntil()) ? Duration.ZERO : step.gossip.stall();
         return gap.compareTo(stall) > 0 ? gap : stall;
     }

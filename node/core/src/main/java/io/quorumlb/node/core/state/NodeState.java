@@ -32,6 +32,7 @@ import io.quorumlb.node.core.raft.state.StateDigestState;
 import io.quorumlb.node.core.report.state.CertificateState;
 import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.core.time.StepSchedule;
 import io.quorumlb.node.core.time.TokenBucket;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import java.time.Duration;
@@ -52,6 +53,7 @@ import java.util.stream.Stream;
 public record NodeState(
         NodeSettings settings,
         MonotonicTime steppedAt,
+        StepSchedule schedule,
         LogState log,
         IdMap<MemberProbe> probes,
         ProbeSchedule probeSchedule,
@@ -81,6 +83,7 @@ public record NodeState(
         return new NodeState(
                 settings,
                 now,
+                StepSchedule.initial(now),
                 LogState.initial(now),
                 IdMap.empty(),
                 ProbeSchedule.NONE,

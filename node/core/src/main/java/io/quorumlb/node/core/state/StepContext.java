@@ -28,6 +28,8 @@ import io.quorumlb.node.core.raft.state.StateDigestState;
 import io.quorumlb.node.core.report.state.CertificateState;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.core.time.StepSchedule;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -44,7 +46,11 @@ import java.util.TreeSet;
 public final class StepContext {
     public NodeSettings settings;
     public final MonotonicTime now;
-    public final MonotonicTime previousStepAt;
+
+    /** An upper bound on the time for which the events of this step were queued. */
+    public Duration queueDelay = Duration.ZERO;
+
+    public StepSchedule schedule;
     public IdMap<MemberProbe> probes;
     public ProbeSchedule probeSchedule;
     public final SortedMap<Integer, Proposal> proposals;
@@ -100,7 +106,7 @@ public final class StepContext {
 
     public StepContext(NodeState state, MonotonicTime now) {
         this.now = now;
-        this.previousStepAt = state.steppedAt();
+        this.schedule = state.schedule();
         this.proposals = new TreeMap<>(state.proposals());
         load(state);
         this.defects = state.defects().at(now);
@@ -168,6 +174,7 @@ public final class StepContext {
         return new NodeState(
                 settings,
                 now,
+                schedule,
                 log,
                 probes,
                 probeSchedule,

@@ -18,6 +18,11 @@ public record MonotonicTime(long nanos) {
         return Duration.ofNanos(nanos - other.nanos);
     }
 
+    /** Returns the earlier of this instant and the other. */
+    public MonotonicTime min(MonotonicTime other) {
+        return reached(other) ? other : this;
+    }
+
     /** Returns true if this instant is at or after the other. */
     public boolean reached(MonotonicTime other) {
         return nanos - other.nanos >= 0;
