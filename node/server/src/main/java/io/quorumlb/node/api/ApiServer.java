@@ -142,6 +142,8 @@ public final class ApiServer implements AutoCloseable {
                 builder -> peerLoops
                         .bootstrap(builder, PEERS, STREAM_BYTES_MAX)
                         .executor(peerCalls)
+                        // A fixed window spares each message the HTTP/2 ping that estimates the bandwidth.
+                        .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
                         .maxInboundMessageSize(PeerEndpoint.MESSAGE_BYTES_MAX)
                         // Keepalives clean up the streams of a partitioned peer.
                         .keepAliveTime(2, TimeUnit.SECONDS)

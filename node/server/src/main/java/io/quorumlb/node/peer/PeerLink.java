@@ -149,6 +149,8 @@ final class PeerLink implements Runnable {
                         ChannelOption.CONNECT_TIMEOUT_MILLIS,
                         Math.toIntExact(timeouts.connect().toMillis()))
                 .disableRetry()
+                // A fixed window spares each response the HTTP/2 ping that estimates the bandwidth.
+                .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
                 .maxInboundMessageSize(PeerEndpoint.MESSAGE_BYTES_MAX)
                 .build();
     }
