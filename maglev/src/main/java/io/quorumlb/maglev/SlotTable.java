@@ -53,6 +53,13 @@ public final class SlotTable {
         return new SlotTable(definition, owners);
     }
 
+    /** Creates the table that a switch holds, from the member ID or {@link #NO_OWNER} of each slot. */
+    public static SlotTable readBack(PoolDefinition definition, IntUnaryOperator owner) {
+        int[] owners = new int[definition.slots()];
+        Arrays.setAll(owners, owner);
+        return new SlotTable(definition, owners);
+    }
+
     /**
      * Creates a table that no definition produces, such as the previous owners of a handover.
      *

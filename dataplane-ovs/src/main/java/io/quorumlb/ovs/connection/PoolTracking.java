@@ -61,6 +61,6 @@ public record PoolTracking(
 
     /** Returns the previous owner of a slot, or {@link SlotTable#NO_OWNER} if the slot is not tracked. */
     public int previousOwner(int slot) {
-        return previousOwners.map(table -> table.owner(slot)).orElse(SlotTable.NO_OWNER);
+        return previousOwners.isPresent() ? previousOwners.get().owner(slot) : SlotTable.NO_OWNER;
     }
 }

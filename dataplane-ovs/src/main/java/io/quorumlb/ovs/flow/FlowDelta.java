@@ -30,7 +30,7 @@ public record FlowDelta(
         List<Meter> putMeters,
         List<Integer> deleteMeters) {
     private static final Comparator<FlowKey> LATER_TABLES_FIRST =
-            Comparator.comparingInt(FlowKey::table).reversed().thenComparing(Comparator.naturalOrder());
+            (one, other) -> one.table() == other.table() ? one.compareTo(other) : other.table() - one.table();
 
     /** Copies the lists; their order is the order on the wire. */
     public FlowDelta {
@@ -135,6 +135,28 @@ public record FlowDelta(
             delete.add(current.key());
         }
         add.sort(Comparator.comparing(Flow::key, LATER_TABLES_FIRST));
+        return new FlowDelta(add, delete);
+    }
+
+    /** Computes the delta from the installed flows to the desired ones, without creating the unchanged slot flows. */
+    public static FlowDelta between(FlowSet installed, FlowSet desired) {
+        List<Flow> add = new ArrayList<>();
+        List<FlowKey> delete = new ArrayList<>();
+        installed.forEachPair(desired, (held, pool) -> {
+            held.slots().diff(pool.slots(), add, delete);
+            FlowDelta others = between(
+                    held.others().mapped(InstalledFlow::flow),
+                    pool.others().mapped(InstalledFlow::flow).values());
+            add.addAll(others.add);
+            delete.addAll(others.delete);
+        });
+        if (!delete.isEmpty()) {
+            // A flow that moves to another pool is replaced.
+            FlowMap<Flow> added = FlowMap.of(add, Flow::key);
+            delete.removeIf(added::containsKey);
+        }
+        add.sort(Comparator.comparing(Flow::key, LATER_TABLES_FIRST));
+        Collections.sort(delete);
         return new FlowDelta(add, delete);
     }
 

@@ -15,6 +15,7 @@ import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -96,6 +97,19 @@ public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedM
         return count == keys.length
                 ? this
                 : new FlowMap<>(Arrays.copyOf(keptKeys, count), Arrays.copyOf(newValues, count));
+    }
+
+    /** Returns true if both maps have the same size, and the values at each index are equivalent. */
+    @SuppressWarnings("ReferenceEquality") // Successive dumps share their unchanged maps.
+    boolean matches(FlowMap<V> other, BiPredicate<V, V> equivalent) {
+        if (this == other) {
+            return true;
+        }
+        boolean same = keys.length == other.keys.length;
+        for (int i = 0; same && i < keys.length; i++) {
+            same = equivalent.test(value(i), other.value(i));
+        }
+        return same;
     }
 
     /** Returns the union of both maps; the other map wins on equal keys. */

@@ -1,13 +1,13 @@
 package io.quorumlb.ovs.flow;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The flows, groups and ports read from a switch. An unreadable switch causes an exception, never an empty snapshot.
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param otherMeters all other meters, including our fixed ones; only their counters are used
  */
 public record SwitchSnapshot(
-        FlowMap<InstalledFlow> own,
+        FlowSet own,
         List<InstalledFlow> foreign,
         SortedMap<String, SwitchPort> ports,
         SortedMap<Integer, Group> groups,
@@ -41,7 +41,7 @@ public record SwitchSnapshot(
             SortedMap<String, SwitchPort> ports,
             SortedMap<Integer, Group> groups,
             SortedMap<Integer, InstalledMeter> meters) {
-        this(own, foreign, ports, groups, meters, new TreeMap<>());
+        this(FlowSet.of(own.values()), foreign, ports, groups, meters, new TreeMap<>());
     }
 
     /** Creates the snapshot of a switch without meters. */
@@ -62,35 +62,24 @@ public record SwitchSnapshot(
         return meters.values().stream().map(InstalledMeter::meter).toList();
     }
 
-    /** Returns our flows that are in only one of two snapshots, ignoring counters. A replaced flow appears twice. */
-    public List<Flow> symmetricDifference(SwitchSnapshot other) {
-        List<Flow> differing = new ArrayList<>();
-        Iterator<InstalledFlow> mine = own.values().iterator();
-        Iterator<InstalledFlow> theirs = other.own.values().iterator();
-        @Nullable Flow one = next(mine);
-        @Nullable Flow two = next(theirs);
-        while (one != null || two != null) {
-            // A flow that was dumped twice is nearly always the same object.
-            if (one != null && one.equals(two)) {
-                one = next(mine);
-                two = next(theirs);
-                continue;
-            }
-            int order = one == null ? 1 : two == null ? -1 : one.key().compareTo(two.key());
-            if (order <= 0) {
-                differing.add(one);
-                one = next(mine);
-            }
-            if (order >= 0) {
-                differing.add(two);
-                two = next(theirs);
-            }
-        }
-        return differing;
+    /** Returns this snapshot with the flows of the given pools only. */
+    public SwitchSnapshot only(SortedSet<Integer> pools) {
+        return new SwitchSnapshot(own.only(pools), List.of(), ports, groups, meters, otherMeters);
     }
 
-    private static @Nullable Flow next(Iterator<InstalledFlow> flows) {
-        return flows.hasNext() ? flows.next().flow() : null;
+    /** Returns our flows that belong to no pool. */
+    public FlowMap<InstalledFlow> shared() {
+        return own.pool(0).others();
+    }
+
+    /** Returns our flows that belong to no pool, without counters. */
+    public Collection<Flow> sharedFlows() {
+        return shared().mapped(InstalledFlow::flow).values();
+    }
+
+    /** Returns our flows except the slot flows, without counters. */
+    public List<Flow> flowsWithoutSlots() {
+        return own.withoutSlots().stream().map(InstalledFlow::flow).toList();
     }
 
     /** Returns our flows without counters, in the order of their keys. */
@@ -102,6 +91,6 @@ public record SwitchSnapshot(
 
     /** Returns our flows without counters, to compare with the desired ones. */
     public FlowMap<Flow> ownFlows() {
-        return own.mapped(InstalledFlow::flow);
+        return own.sorted().mapped(InstalledFlow::flow);
     }
 }

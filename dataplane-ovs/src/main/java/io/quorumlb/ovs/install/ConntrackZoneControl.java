@@ -7,7 +7,7 @@ import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
-import io.quorumlb.ovs.flow.FlowMap;
+import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.openflow.OpenFlowConnection;
@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -46,9 +46,10 @@ final class ConntrackZoneControl {
     private final ConntrackZones zones;
 
     /** The zones of each installed flow that uses any. */
-    private Map<FlowKey, List<Integer>> users = new HashMap<>();
-    /** A flow dump that is newer than {@link #users}. It is scanned only when a change needs it. */
-    private Optional<FlowMap<InstalledFlow>> dump = Optional.empty();
+    private final Map<FlowKey, List<Integer>> users = new HashMap<>();
+
+    /** The number of uses of each zone that is in use. */
+    private NavigableMap<Integer, Integer> uses = new TreeMap<>();
     /**
      * Zones that this process has flushed since their use began. Flows that another client deleted get their entries
      * back.
@@ -69,19 +70,25 @@ final class ConntrackZoneControl {
     /**
      * The effect of a flow change on the zones.
      *
-     * @param users the zones of each flow after the change
+     * @param users the zones of each changed flow that uses or used any
+     * @param uses the number of uses of each zone after the change
      * @param released zones that no flow uses after the change
      */
-    record Change(Map<FlowKey, List<Integer>> users, SortedSet<Integer> released) {}
+    record Change(
+            Map<FlowKey, List<Integer>> users, NavigableMap<Integer, Integer> uses, SortedSet<Integer> released) {}
 
     /** Records a complete dump of the node's flows. */
-    void onFlowDump(FlowMap<InstalledFlow> flows) {
-        dump = Optional.of(flows);
+    void onFlowDump(FlowSet flows) {
+        users.clear();
+        uses = new TreeMap<>();
+        for (InstalledFlow installed : flows.withoutSlots()) {
+            record(installed.flow().key(), zonesOf(installed.flow()), users, uses);
+        }
     }
 
     /** Configures the zones in use again. A switch that restarts may get its flows back, but not these settings. */
     void onNewConnection(Control control) {
-        SortedSet<Integer> used = inUse(users());
+        SortedSet<Integer> used = uses.navigableKeySet();
         if (!used.isEmpty()) {
             configure(control, limits(used));
         }
@@ -89,11 +96,12 @@ final class ConntrackZoneControl {
 
     /** Prepares the zones that a change starts to use: entries of an earlier handover would misdirect connections. */
     Change begin(FlowDelta delta, Control control, OpenFlowConnection flows) throws OpenFlowException {
-        SortedSet<Integer> before = inUse(users());
-        Map<FlowKey, List<Integer>> next = new HashMap<>(users());
-        delta.delete().forEach(next::remove);
-        delta.add().forEach(flow -> record(flow, next));
-        SortedSet<Integer> after = inUse(next);
+        SortedSet<Integer> before = uses.navigableKeySet();
+        Map<FlowKey, List<Integer>> changed = new HashMap<>();
+        NavigableMap<Integer, Integer> next = new TreeMap<>(uses);
+        delta.delete().forEach(key -> record(key, List.of(), changed, next));
+        delta.add().forEach(flow -> record(flow.key(), zonesOf(flow), changed, next));
+        SortedSet<Integer> after = next.navigableKeySet();
         SortedSet<Integer> acquired = without(after, before);
         if (!acquired.isEmpty()) {
             configure(control, limits(acquired));
@@ -110,7 +118,7 @@ final class ConntrackZoneControl {
         // Cleared here because the change may be committed without reaching end().
         clean.removeAll(released);
         released.removeIf(zone -> holdsTable(zone, after));
-        return new Change(next, released);
+        return new Change(changed, next, released);
     }
 
     private boolean isSourceNat(int zone) {
@@ -125,7 +133,8 @@ final class ConntrackZoneControl {
 
     /** Flushes the zones that a committed change has released. */
     void end(Change change, OpenFlowConnection flows) throws OpenFlowException {
-        users = change.users();
+        change.users().forEach((key, used) -> users.compute(key, (_, _) -> used.isEmpty() ? null : used));
+        uses = change.uses();
         for (int zone : change.released()) {
             flows.flushZone(zone);
         }
@@ -133,7 +142,7 @@ final class ConntrackZoneControl {
 
     /** Makes the node announce its connections on shared member ports to the other nodes again. */
     void flushAnnounced(OpenFlowConnection flows) throws OpenFlowException {
-        if (inUse(users()).contains(zones.announced())) {
+        if (uses.navigableKeySet().contains(zones.announced())) {
             flows.flushZone(zones.announced());
         }
     }
@@ -164,27 +173,25 @@ final class ConntrackZoneControl {
         return datapath.startsWith(DatapathType.SYSTEM.ovsName());
     }
 
-    private Map<FlowKey, List<Integer>> users() {
-        dump.ifPresent(flows -> {
-            users = new HashMap<>();
-            flows.values().forEach(installed -> record(installed.flow(), users));
-        });
-        dump = Optional.empty();
-        return users;
+    /** Records that the flow with a key now uses these zones instead of its former ones. */
+    private void record(
+            FlowKey key, List<Integer> used, Map<FlowKey, List<Integer>> changed, Map<Integer, Integer> counts) {
+        List<Integer> former = changed.getOrDefault(key, users.getOrDefault(key, List.of()));
+        if (!former.equals(used)) {
+            former.forEach(zone -> counts.computeIfPresent(zone, (_, count) -> count == 1 ? null : count - 1));
+            used.forEach(zone -> counts.merge(zone, 1, Integer::sum));
+            changed.put(key, used);
+        }
     }
 
-    private void record(Flow flow, Map<FlowKey, List<Integer>> into) {
+    private List<Integer> zonesOf(Flow flow) {
         List<Integer> used = new ArrayList<>();
         for (Instruction instruction : flow.instructions()) {
             if (instruction instanceof Instruction.ApplyActions(var actions)) {
                 addZones(actions, used);
             }
         }
-        if (!used.isEmpty()) {
-            into.put(flow.key(), used);
-        } else if (!into.isEmpty()) {
-            into.remove(flow.key());
-        }
+        return used;
     }
 
     private void addZones(List<Action> actions, List<Integer> used) {
@@ -195,12 +202,6 @@ final class ConntrackZoneControl {
                 addZones(inner, used);
             }
         }
-    }
-
-    private static SortedSet<Integer> inUse(Map<FlowKey, List<Integer>> byFlow) {
-        SortedSet<Integer> all = new TreeSet<>();
-        byFlow.values().forEach(all::addAll);
-        return all;
     }
 
     private static SortedSet<Integer> without(SortedSet<Integer> all, SortedSet<Integer> some) {

@@ -12,7 +12,7 @@ import java.util.SortedSet;
  */
 public interface Datapath extends AutoCloseable {
     /**
-     * Reads all flows and ports from the switch.
+     * Reads all flows and ports from the switch. Flows that are known to be unchanged need not be dumped again.
      *
      * @throws DatapathException if the switch cannot be read in full
      */
@@ -20,7 +20,7 @@ public interface Datapath extends AutoCloseable {
 
     /**
      * Reads the flows of the given pools, with all ports, groups and meters. Foreign flows are left out. The cost is
-     * proportional to these pools' flows.
+     * proportional to the last change; whatever it did not write may date from the last {@link #readBack()}.
      *
      * @param pools pool IDs
      * @throws DatapathException if the switch cannot be read, or the connection has changed since the last {@link

@@ -7,13 +7,10 @@ import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
-import io.quorumlb.ovs.flow.FlowMap;
-import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.flow.InstalledFlow;
-import io.quorumlb.ovs.flow.InstalledMeter;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
-import io.quorumlb.ovs.flow.SwitchPort;
+import io.quorumlb.ovs.flow.SlotFlows;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Corpus;
 import io.quorumlb.ovs.hash.Fingerprint;
@@ -22,23 +19,16 @@ import io.quorumlb.ovs.openflow.OpenFlowClient;
 import io.quorumlb.ovs.openflow.OpenFlowConnection;
 import io.quorumlb.ovs.openflow.OpenFlowException;
 import io.quorumlb.ovs.openflow.PacketInResponse;
-import io.quorumlb.ovs.openflow.PortDescription;
-import io.quorumlb.ovs.openflow.SwitchDump;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
-import io.quorumlb.ovs.pipeline.ClientEntries;
 import io.quorumlb.ovs.pipeline.SlotSets;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.TrackedConnections;
 import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
-import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -73,13 +63,8 @@ public final class OvsDatapath implements Datapath {
     private final ReentrantLock callLock = new ReentrantLock(true);
     private volatile @Nullable OpenFlowConnection connection;
     private volatile @Nullable UnixControl control;
-    /** The connection that the last full dump came from; guarded by {@link #callLock}. */
-    private @Nullable OpenFlowConnection fullDumpConnection;
-    /** Our flows in the last full dump. */
-    private FlowMap<InstalledFlow> lastOwn = FlowMap.empty();
-
-    /** Whether the switch may hold client entries; guarded by {@link #callLock}. */
-    private boolean learnsClients;
+    /** Null until the current connection has delivered a full dump; guarded by {@link #callLock}. */
+    private @Nullable SwitchReader reader;
 
     private volatile boolean closed;
     private volatile Runnable beforeInstall = () -> {};
@@ -153,18 +138,14 @@ public final class OvsDatapath implements Datapath {
             OpenFlowConnection open = connect();
             // Reset before the request, so that a change after the reply causes a new notification.
             changeNotified.set(false);
-            // One request is cheaper than one per table, but would list every client entry.
-            List<FlowFilter> all =
-                    learnsClients || open != fullDumpConnection ? FlowFilter.WITHOUT_CLIENTS : List.of(FlowFilter.ANY);
-            SwitchSnapshot fullDump = snapshot(open.read(all), open.readMeters(), lastOwn);
-            learnsClients = ClientEntries.areLearned(fullDump);
-            lastOwn = fullDump.own();
-            zoneManager.onFlowDump(lastOwn);
-            if (open != fullDumpConnection) {
-                zoneManager.onNewConnection(this::control);
+            if (reader != null) {
+                return reader.readAll();
             }
-            fullDumpConnection = open;
-            return fullDump;
+            var first = new SwitchReader(open, owner, zoneManager::onFlowDump);
+            SwitchSnapshot snapshot = first.readAll();
+            zoneManager.onNewConnection(this::control);
+            reader = first;
+            return snapshot;
         } catch (OpenFlowException failed) {
             throw failure("read", failed);
         } finally {
@@ -176,60 +157,18 @@ public final class OvsDatapath implements Datapath {
     public SwitchSnapshot readBack(SortedSet<Integer> pools) throws DatapathException {
         lock();
         try {
-            OpenFlowConnection open = connect();
-            if (open != fullDumpConnection) {
+            var _ = connect();
+            if (reader == null) {
                 throw new DatapathException(
                         DatapathException.Outcome.UNREACHABLE,
                         "bridge " + bridge.name() + ": reconnected; a full flow dump is required first");
             }
-            return snapshot(open.read(PoolCookieFilters.of(pools)), open.readMeters(), FlowMap.empty());
+            return reader.read(pools);
         } catch (OpenFlowException failed) {
             throw failure("read", failed);
         } finally {
             callLock.unlock();
         }
-    }
-
-    private SwitchSnapshot snapshot(
-            SwitchDump description, SortedMap<Integer, InstalledMeter> allMeters, FlowMap<InstalledFlow> last) {
-        var ours = new ArrayList<InstalledFlow>();
-        var foreign = new ArrayList<InstalledFlow>();
-        for (InstalledFlow installed : description.flows()) {
-            if (installed.flow().key().table() == FlowKey.CLIENT_TABLE) {
-                continue;
-            }
-            if (owner.owns(installed.flow().cookie())) {
-                ours.add(installed);
-            } else {
-                foreign.add(installed);
-            }
-        }
-        var ports = new TreeMap<String, SwitchPort>();
-        for (PortDescription port : description.ports()) {
-            ports.put(port.name(), new SwitchPort(port.number(), port.name(), port.mac()));
-        }
-        var groups = new TreeMap<Integer, Group>();
-        for (Group group : description.groups()) {
-            if (owner.ownsGroup(group.id())) {
-                groups.put(group.id(), group);
-            }
-        }
-        var meters = new TreeMap<>(allMeters);
-        meters.keySet().removeIf(id -> !owner.ownsMeter(id));
-        var otherMeters = new TreeMap<>(allMeters);
-        otherMeters.keySet().removeIf(owner::ownsMeter);
-        return new SwitchSnapshot(sorted(ours, last), foreign, ports, groups, meters, otherMeters);
-    }
-
-    /** Sorts flows. Those from the previous dump keep their order, because re-sorting 100,000 flows is slow. */
-    private static FlowMap<InstalledFlow> sorted(List<InstalledFlow> found, FlowMap<InstalledFlow> last) {
-        var remaining = new IdentityHashMap<Flow, InstalledFlow>(found.size());
-        found.forEach(installed -> remaining.put(installed.flow(), installed));
-        FlowMap<InstalledFlow> unchanged = last.filtered(known -> remaining.containsKey(known.flow()))
-                .mapped(known -> remaining.getOrDefault(known.flow(), known));
-        unchanged.values().forEach(known -> remaining.remove(known.flow()));
-        return unchanged.with(
-                FlowMap.of(remaining.values(), installed -> installed.flow().key()));
     }
 
     @Override
@@ -239,12 +178,19 @@ public final class OvsDatapath implements Datapath {
         }
         beforeInstall.run();
         lock();
+        boolean confirmed = false;
         try {
             OpenFlowConnection open = connect();
+            if (reader != null) {
+                reader.onChange(delta);
+            }
             // A bundle cannot carry meters, and the switch rejects a flow whose meter is missing. The fixed meters
             // are not read back: deleting one deletes the flows that use it, and the audit detects those.
+            List<Flow> metered = delta.add().stream()
+                    .filter(flow -> !SlotFlows.accepts(flow))
+                    .toList();
             for (Meter meter : SlotSets.meters()) {
-                if (delta.add().stream().anyMatch(flow -> flow.uses(meter))) {
+                if (metered.stream().anyMatch(flow -> flow.uses(meter))) {
                     open.putMeter(meter);
                 }
             }
@@ -252,16 +198,19 @@ public final class OvsDatapath implements Datapath {
                 open.putMeter(meter);
             }
             ConntrackZoneControl.Change zones = zoneManager.begin(delta, this::control, open);
-            learnsClients |= delta.add().stream().anyMatch(ClientEntries::isLearning);
             open.commit(delta, owner.value(), owner.mask());
             awaitRevalidation(open);
             zoneManager.end(zones, open);
             for (int meter : delta.deleteMeters()) {
                 open.deleteMeter(meter);
             }
+            confirmed = true;
         } catch (OpenFlowException failed) {
             throw failure("change", failed);
         } finally {
+            if (!confirmed && reader != null) {
+                reader.invalidate();
+            }
             callLock.unlock();
         }
     }
@@ -309,7 +258,7 @@ public final class OvsDatapath implements Datapath {
     private List<InstalledFlow> dump(FlowFilter filter) throws DatapathException {
         lock();
         try {
-            return connect().read(List.of(filter)).flows();
+            return connect().query(List.of(filter)).flows();
         } catch (OpenFlowException failed) {
             throw failure("read", failed);
         } finally {
@@ -353,6 +302,7 @@ public final class OvsDatapath implements Datapath {
             open.close();
         }
         connection = null;
+        reader = null;
         closeControl();
         open = client.connect(bridge.managementSocket());
         open.setPacketInHandler(packetInHandler::handle);

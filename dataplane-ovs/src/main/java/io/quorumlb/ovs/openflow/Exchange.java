@@ -1,7 +1,8 @@
 package io.quorumlb.ovs.openflow;
 
 /** A group of requests whose replies are awaited together. The connection's event loop delivers the replies. */
-sealed interface Exchange permits ReadExchange, MeterExchange, BarrierExchange, BundleExchange, PacketExchange {
+sealed interface Exchange
+        permits QueryExchange, ReadExchange, MeterExchange, BarrierExchange, BundleExchange, PacketExchange {
     /** Returns whether a reply with this xid belongs to the exchange. */
     boolean owns(int xid);
 

@@ -11,8 +11,6 @@ import java.util.List;
 /** Decodes flow dumps: flow descriptions with OXS statistics (OpenFlow 1.5.1, 7.3.5.2 and 7.2.4). */
 final class FlowDescriptionDecoder {
     private static final int FIXED_LENGTH = 24;
-    private static final int SIZE_LENGTH = 4;
-    private static final int TYPED_LENGTH = 4;
     private static final int STATS_HEADER_LENGTH = 4;
     private static final int OFPXSC_OPENFLOW_BASIC = 0x8002;
     private static final int OFPXST_OFB_PACKET_COUNT = 4;
@@ -21,12 +19,8 @@ final class FlowDescriptionDecoder {
 
     private FlowDescriptionDecoder() {}
 
-    /**
-     * Reads entries until the end of the buffer.
-     *
-     * @param known cache of flows from earlier messages
-     */
-    static List<InstalledFlow> decodeAll(ByteBuf in, DecodedFlowCache known) {
+    /** Reads entries until the end of the buffer. */
+    static List<InstalledFlow> decodeAll(ByteBuf in) {
         var flows = new ArrayList<InstalledFlow>();
         while (in.isReadable()) {
             int length = in.readableBytes() < 2 ? 0 : in.getUnsignedShort(in.readerIndex());
@@ -34,35 +28,9 @@ final class FlowDescriptionDecoder {
                 throw new MalformedMessageException(
                         "flow description length must be at least " + FIXED_LENGTH + ", got " + length);
             }
-            flows.add(decode(Wire.slice(in, length, "flow description"), known));
+            flows.add(decode(Wire.slice(in, length, "flow description")));
         }
         return flows;
-    }
-
-    private static InstalledFlow decode(ByteBuf in, DecodedFlowCache known) {
-        int matchAt = in.readerIndex() + FIXED_LENGTH;
-        int statsAt = matchAt + paddedLength(in, matchAt);
-        int restAt = statsAt + paddedLength(in, statsAt);
-        // The full decoder reports where an entry is truncated. Client entries come and go, and would fill the cache.
-        if (restAt > in.writerIndex() || in.getUnsignedByte(in.readerIndex() + SIZE_LENGTH) == FlowKey.CLIENT_TABLE) {
-            return decode(in);
-        }
-        int descriptionAt = in.readerIndex() + SIZE_LENGTH;
-        byte[] description = new byte[statsAt - descriptionAt + in.writerIndex() - restAt];
-        in.getBytes(descriptionAt, description, 0, statsAt - descriptionAt);
-        in.getBytes(restAt, description, statsAt - descriptionAt, in.writerIndex() - restAt);
-        Stats stats = Stats.decode(in.slice(statsAt, restAt - statsAt));
-        Flow flow = known.get(description, () -> decode(in.duplicate()).flow());
-        return new InstalledFlow(flow, stats.packets, stats.bytes);
-    }
-
-    /**
-     * Returns the padded length of a type-length structure, or an impossibly large value if its header is truncated.
-     */
-    private static int paddedLength(ByteBuf in, int at) {
-        return at + TYPED_LENGTH > in.writerIndex()
-                ? Wire.MESSAGE_LENGTH_MAX
-                : Wire.padded(in.getUnsignedShort(at + 2));
     }
 
     private static InstalledFlow decode(ByteBuf in) {

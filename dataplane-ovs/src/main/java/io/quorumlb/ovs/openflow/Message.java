@@ -118,4 +118,11 @@ sealed interface Message {
      * @param type message type
      */
     record Ignored(int xid, int type) implements Message {}
+
+    /**
+     * One part of the table statistics.
+     *
+     * @param more whether another part follows
+     */
+    record Tables(int xid, List<TableStatistics> tables, boolean more) implements Message {}
 }

@@ -20,7 +20,6 @@ final class MessageDecoder extends ByteToMessageDecoder {
     private static final int PORT_NAME_LENGTH = 16;
     private static final int OFPET_HELLO_FAILED = 0;
 
-    private final DecodedFlowCache flows = new DecodedFlowCache();
     private boolean broken;
 
     @Override
@@ -36,7 +35,7 @@ final class MessageDecoder extends ByteToMessageDecoder {
             // Validate the header before waiting for the body: garbage may announce 60 kB that never arrive.
             int length = checkHeader(in);
             if (in.readableBytes() >= length) {
-                out.add(decodeMessage(in.readSlice(length), flows));
+                out.add(decodeMessage(in.readSlice(length)));
             }
         } catch (MalformedMessageException malformed) {
             broken = true;
@@ -101,10 +100,9 @@ final class MessageDecoder extends ByteToMessageDecoder {
     /**
      * Decodes one complete message.
      *
-     * @param flows cache of flows from earlier messages
      * @throws MalformedMessageException if the body is malformed
      */
-    static Message decodeMessage(ByteBuf in, DecodedFlowCache flows) {
+    static Message decodeMessage(ByteBuf in) {
         int version = in.readUnsignedByte();
         int type = in.readUnsignedByte();
         in.skipBytes(2);
@@ -116,7 +114,7 @@ final class MessageDecoder extends ByteToMessageDecoder {
                 case Wire.OFPT_ECHO_REQUEST -> new Message.EchoRequest(xid, ByteBufUtil.hexDump(in));
                 case Wire.OFPT_ECHO_REPLY -> new Message.EchoReply(xid);
                 case Wire.OFPT_FEATURES_REPLY -> features(xid, in);
-                case Wire.OFPT_MULTIPART_REPLY -> multipart(xid, in, flows);
+                case Wire.OFPT_MULTIPART_REPLY -> multipart(xid, in);
                 case Wire.OFPT_PACKET_IN -> packetIn(xid, in);
                 case Wire.OFPT_BARRIER_REPLY -> new Message.BarrierReply(xid);
                 case Wire.OFPT_BUNDLE_CONTROL ->
@@ -164,18 +162,20 @@ final class MessageDecoder extends ByteToMessageDecoder {
         return new Message.PacketIn(xid, table, cookie, fields, ByteBufUtil.hexDump(in.skipBytes(2)));
     }
 
-    private static Message multipart(int xid, ByteBuf in, DecodedFlowCache flows) {
+    private static Message multipart(int xid, ByteBuf in) {
         int type = in.readUnsignedShort();
         boolean more = (in.readUnsignedShort() & Wire.OFPMPF_REPLY_MORE) != 0;
         in.skipBytes(4);
         return switch (type) {
-            case Wire.OFPMP_FLOW_DESC -> new Message.Flows(xid, FlowDescriptionDecoder.decodeAll(in, flows), more);
+            case Wire.OFPMP_FLOW_DESC -> new Message.Flows(xid, FlowDescriptionDecoder.decodeAll(in), more);
             case Wire.OFPMP_GROUP_DESC -> new Message.Groups(xid, GroupCodec.decodeAll(in), more);
             case Wire.OFPMP_METER_DESC -> new Message.Meters(xid, MeterCodec.decodeDescriptions(in), more);
             case Wire.OFPMP_METER_STATS -> new Message.MeterDrops(xid, MeterCodec.decodeStatistics(in), more);
+            case Wire.OFPMP_TABLE_STATS -> new Message.Tables(xid, tables(in), more);
             case Wire.OFPMP_PORT_DESC -> new Message.Ports(xid, ports(in), more);
             case Wire.OFPMP_FLOW_MONITOR -> new Message.FlowUpdates(xid, FlowUpdateDecoder.decodeAll(in));
-            default -> throw new MalformedMessageException("multipart type must be 1, 7, 9, 10, 13 or 16, got " + type);
+            default ->
+                throw new MalformedMessageException("multipart type must be 1, 3, 7, 9, 10, 13 or 16, got " + type);
         };
     }
 
@@ -197,5 +197,20 @@ final class MessageDecoder extends ByteToMessageDecoder {
             ports.add(new PortDescription(number, end < 0 ? name : name.substring(0, end), mac));
         }
         return ports;
+    }
+
+    /** Leaves out the tables that were never used. */
+    private static List<TableStatistics> tables(ByteBuf in) {
+        var tables = new ArrayList<TableStatistics>();
+        while (in.isReadable()) {
+            int table = in.readUnsignedByte();
+            long flows = in.skipBytes(3).readUnsignedInt();
+            long lookups = in.readLong();
+            in.skipBytes(Long.BYTES);
+            if (flows != 0 || lookups != 0) {
+                tables.add(new TableStatistics(table, flows, lookups));
+            }
+        }
+        return tables;
     }
 }

@@ -70,6 +70,42 @@ public final class OpenFlowConnection implements AutoCloseable {
     }
 
     /**
+     * Dumps the selected flows and then the table statistics, in one round trip.
+     *
+     * @throws OpenFlowException if the dump is incomplete
+     */
+    public FlowQuery query(List<FlowFilter> filters) throws OpenFlowException {
+        var deadline = Deadline.in(timeout);
+        int xid = handler.reserveXids(filters.size() + 1);
+        var query = new QueryExchange(xid, filters.size());
+        handler.begin(query);
+        try (var writer = new ChunkWriter(channel, deadline)) {
+            for (FlowFilter filter : filters) {
+                RequestEncoder.flowsRequest(xid++, filter, writer.buffer());
+            }
+            RequestEncoder.tablesRequest(xid, writer.buffer());
+            writer.flush();
+            return deadline.await(query.result(), query::parts, "dumping flows and table statistics", handler);
+        } catch (InterruptedException interrupted) {
+            throw Deadline.interrupted(interrupted, handler);
+        } catch (OpenFlowException failed) {
+            throw closeUnlessRejected(failed);
+        } finally {
+            handler.end();
+        }
+    }
+
+    /** Returns true if the switch has confirmed the flow monitor. Its updates precede the replies to later requests. */
+    public boolean isMonitored() {
+        return handler.isMonitored();
+    }
+
+    /** Returns the number of flow changes by other clients that the monitor has reported, on any connection. */
+    public long foreignChanges() {
+        return counters.foreignChanges();
+    }
+
+    /**
      * Applies a delta in one atomic bundle and waits for the barrier reply. A rejection leaves the switch unchanged and
      * names the offending flow.
      *

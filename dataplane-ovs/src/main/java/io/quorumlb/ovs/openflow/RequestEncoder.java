@@ -97,6 +97,13 @@ final class RequestEncoder {
         Wire.finish(out, start);
     }
 
+    /** Requests the statistics of all tables. */
+    static void tablesRequest(int xid, ByteBuf out) {
+        int start = Wire.begin(out, Wire.OFPT_MULTIPART_REQUEST, xid);
+        out.writeShort(Wire.OFPMP_TABLE_STATS).writeShort(0).writeZero(4);
+        Wire.finish(out, start);
+    }
+
     /** Requests all groups. */
     static void groupsRequest(int xid, ByteBuf out) {
         int start = Wire.begin(out, Wire.OFPT_MULTIPART_REQUEST, xid);

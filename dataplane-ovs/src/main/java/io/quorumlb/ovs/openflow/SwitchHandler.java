@@ -40,6 +40,7 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     private volatile @Nullable OpenFlowException failure;
     private volatile @Nullable Function<IncomingFrame, List<? extends PacketInResponse>> packetInHandler;
     private volatile long lastReceivedNanos = System.nanoTime();
+    private volatile boolean monitored;
     private boolean helloReceived;
     private boolean handlerFailed;
     private int unansweredEchoes;
@@ -73,6 +74,11 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     @Nullable
     OpenFlowException failure() {
         return failure;
+    }
+
+    /** Returns true once the flow monitor has responded. */
+    boolean isMonitored() {
+        return monitored;
     }
 
     /** Reserves consecutive xids and returns the first. */
@@ -234,6 +240,7 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
     }
 
     private void onFlowChanges(List<FlowChange> changes) {
+        monitored = true;
         if (!changes.isEmpty()) {
             counters.countForeignChanges(changes.size());
             LOG.debug("another client changed {} flows, first {}", changes.size(), changes.getFirst());

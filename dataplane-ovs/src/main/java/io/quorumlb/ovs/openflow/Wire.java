@@ -38,6 +38,7 @@ final class Wire {
     static final int OFPT_CONTROLLER_STATUS = 35;
 
     static final int OFPMP_FLOW_DESC = 1;
+    static final int OFPMP_TABLE_STATS = 3;
     static final int OFPMP_GROUP_DESC = 7;
     static final int OFPMP_METER_STATS = 9;
     static final int OFPMP_METER_DESC = 10;

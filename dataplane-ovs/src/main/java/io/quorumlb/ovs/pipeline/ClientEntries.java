@@ -74,7 +74,7 @@ public final class ClientEntries {
 
     /** Returns true if the switch has that table, which its miss flow shows. */
     public static boolean areLearned(SwitchSnapshot snapshot) {
-        return snapshot.own().containsKey(new FlowKey(PipelineTable.CLIENT_RECORD.id(), 0, Match.of()));
+        return snapshot.shared().containsKey(new FlowKey(PipelineTable.CLIENT_RECORD.id(), 0, Match.of()));
     }
 
     /** Returns the entry that a learned flow holds; empty for a flow of another form. */

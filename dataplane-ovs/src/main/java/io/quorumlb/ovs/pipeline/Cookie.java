@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.ovs.flow.PoolFlows;
 import java.util.Optional;
 
 /**
@@ -27,7 +28,7 @@ public final class Cookie {
     /** The bits of a group ID that hold the owner. */
     static final int GROUP_OWNER_MASK = (int) (OWNER_MASK >>> 32);
 
-    private static final int OBJECT_BITS = 24;
+    private static final int OBJECT_BITS = PoolFlows.COOKIE_SHIFT;
     private static final int POOL_BITS = 16;
     private static final int OBJECT_MAX = (1 << OBJECT_BITS) - 1;
     private static final int POOL_MAX = (1 << POOL_BITS) - 1;
@@ -184,7 +185,7 @@ public final class Cookie {
 
     /** Returns the pool ID in a cookie, 0 for none. */
     public static int pool(long cookie) {
-        return (int) (cookie >>> OBJECT_BITS) & POOL_MAX;
+        return PoolFlows.poolOf(cookie);
     }
 
     /** Returns the slot, member or listener ID in a cookie. */

@@ -1,17 +1,20 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.FlowMap;
+import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.InstalledMeter;
-import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -24,32 +27,29 @@ import org.jspecify.annotations.Nullable;
  * counts as they are, so totals survive a controller restart for as long as the flows do.
  */
 public final class FlowCounters {
-    /** Priority of the slot flows, which are the vast majority and are not counted. */
-    private static final int SLOT_PRIORITY = 100;
+    /** The flows as last dumped, even uncounted ones: a counted flow may replace one and inherit its count. */
+    private final FlowSet flows;
 
-    private static final int PRIORITY_MAX = 0xffff;
+    /** The totals that no flow fed in the last dump. They end with their objects. */
+    private final Set<FlowCounterKey> withoutFlow;
 
-    /** The flows that sort before and after the slot flows, as last dumped. */
-    private final FlowMap<InstalledFlow> before;
-
-    private final FlowMap<InstalledFlow> after;
     private final SortedMap<Integer, InstalledMeter> meters;
     private final SortedMap<FlowCounterKey, PacketCount> totals;
 
     private FlowCounters(
-            FlowMap<InstalledFlow> before,
-            FlowMap<InstalledFlow> after,
+            FlowSet flows,
+            Set<FlowCounterKey> withoutFlow,
             SortedMap<Integer, InstalledMeter> meters,
             SortedMap<FlowCounterKey, PacketCount> totals) {
-        this.before = before;
-        this.after = after;
+        this.flows = flows;
+        this.withoutFlow = withoutFlow;
         this.meters = meters;
         this.totals = Collections.unmodifiableSortedMap(totals);
     }
 
     /** Returns counters that have seen no dump. */
     public static FlowCounters none() {
-        return new FlowCounters(FlowMap.empty(), FlowMap.empty(), new TreeMap<>(), new TreeMap<>());
+        return new FlowCounters(FlowSet.EMPTY, Set.of(), new TreeMap<>(), new TreeMap<>());
     }
 
     /** Returns all totals. An existing object that currently has no flow keeps its last total. */
@@ -70,30 +70,44 @@ public final class FlowCounters {
      *     flow
      */
     public FlowCounters read(SwitchSnapshot snapshot, Predicate<FlowCounterKey> exists) {
-        FlowMap<InstalledFlow> flows = snapshot.own();
-        // Keep all flows except the slots, even uncounted ones: a counted flow may replace one and inherit its count.
-        FlowMap<InstalledFlow> first = flows.headMap(firstKey(PipelineTable.SLOTS, SLOT_PRIORITY));
-        FlowMap<InstalledFlow> second = flows.tailMap(firstKey(PipelineTable.SLOTS, SLOT_PRIORITY - 1));
-        // The iteration order of this map does not affect the result.
+        SortedSet<Integer> pools = snapshot.own().countedSince(flows);
+        // The iteration order of these collections does not affect the result.
+        Map<FlowKey, InstalledFlow> before = new HashMap<>();
         Map<FlowCounterKey, PacketCount> increases = new HashMap<>();
-        addIncreases(before, first, increases);
-        addIncreases(after, second, increases);
-        addMeterDrops(snapshot, increases);
+        Set<FlowCounterKey> unfed = new HashSet<>(withoutFlow);
+        flows.only(pools).withoutSlots().forEach(last -> before.put(last.flow().key(), last));
+        for (InstalledFlow installed : snapshot.own().only(pools).withoutSlots()) {
+            InstalledFlow last = before.get(installed.flow().key());
+            PacketCount increase = increase(counted(last), counted(installed));
+            FlowCounterKey.of(installed.flow()).forEach(key -> increases.merge(key, increase, PacketCount::plus));
+            if (last != null && last.flow().equals(installed.flow())) {
+                before.remove(installed.flow().key());
+            }
+        }
+        before.values().forEach(gone -> unfed.addAll(FlowCounterKey.of(gone.flow())));
+        unfed.removeIf(increases::containsKey);
+        Map<FlowCounterKey, PacketCount> meterDrops = new HashMap<>();
+        addMeterDrops(snapshot, meterDrops);
+        unfed.addAll(meterDrops.keySet());
+
+        SortedMap<FlowCounterKey, PacketCount> next = new TreeMap<>(totals);
+        increases.forEach((key, increase) -> next.merge(key, increase, PacketCount::plus));
+        meterDrops.forEach((key, increase) -> next.merge(key, increase, PacketCount::plus));
+        unfed.stream()
+                .filter(key -> !meterDrops.containsKey(key) && !exists.test(key))
+                .forEach(next::remove);
+        unfed.retainAll(next.keySet());
         SortedMap<Integer, InstalledMeter> allMeters = new TreeMap<>(snapshot.meters());
         allMeters.putAll(snapshot.otherMeters());
-        return new FlowCounters(first, second, allMeters, mergeTotals(increases, exists));
+        return new FlowCounters(snapshot.own(), unfed, allMeters, next);
     }
 
     /** A flow also counts the packets that its meter drops, so only the meter has their number. */
     private void addMeterDrops(SwitchSnapshot snapshot, Map<FlowCounterKey, PacketCount> increases) {
         SortedMap<Integer, Integer> pools = new TreeMap<>();
-        snapshot.own()
-                .headMap(firstKey(PipelineTable.SLOT_FUNCTION, PRIORITY_MAX))
-                .tailMap(firstKey(PipelineTable.CONNECTION_RATE, PRIORITY_MAX))
-                .values()
-                .forEach(installed -> ConnectionRateFlows.meterOf(installed.flow())
-                        .ifPresent(meter ->
-                                pools.put(meter, Cookie.pool(installed.flow().cookie()))));
+        for (Flow flow : snapshot.meters().isEmpty() ? List.<Flow>of() : snapshot.flowsWithoutSlots()) {
+            ConnectionRateFlows.meterOf(flow).ifPresent(meter -> pools.put(meter, Cookie.pool(flow.cookie())));
+        }
         pools.forEach((meter, pool) -> increases.merge(
                 new FlowCounterKey.Dropped(DropCause.RATE_LIMIT, PipelineTable.CONNECTION_RATE.id(), pool, 0),
                 increase(dropped(meters.get(meter)), dropped(snapshot.meters().get(meter))),
@@ -115,43 +129,6 @@ public final class FlowCounters {
 
     private static PacketCount counted(@Nullable InstalledFlow flow) {
         return flow == null ? PacketCount.ZERO : new PacketCount(flow.packets(), flow.bytes());
-    }
-
-    private SortedMap<FlowCounterKey, PacketCount> mergeTotals(
-            Map<FlowCounterKey, PacketCount> increases, Predicate<FlowCounterKey> exists) {
-        SortedMap<FlowCounterKey, PacketCount> next = new TreeMap<>(totals);
-        next.entrySet().removeIf(entry -> {
-            PacketCount increase = increases.remove(entry.getKey());
-            if (increase != null) {
-                entry.setValue(entry.getValue().plus(increase));
-            }
-            return increase == null && !exists.test(entry.getKey());
-        });
-        // The remaining keys are new.
-        next.putAll(increases);
-        return next;
-    }
-
-    /** Returns the lowest key among a table's flows of at most this priority. */
-    private static FlowKey firstKey(PipelineTable table, int priority) {
-        return new FlowKey(table.id(), priority, Match.of());
-    }
-
-    /** Both maps are sorted by key, so one merge pass compares them. */
-    private static void addIncreases(
-            FlowMap<InstalledFlow> last, FlowMap<InstalledFlow> now, Map<FlowCounterKey, PacketCount> increases) {
-        Iterator<InstalledFlow> others = last.values().iterator();
-        @Nullable InstalledFlow other = others.hasNext() ? others.next() : null;
-        for (InstalledFlow installed : now.values()) {
-            FlowKey key = installed.flow().key();
-            while (other != null && other.flow().key().compareTo(key) < 0) {
-                other = others.hasNext() ? others.next() : null;
-            }
-            boolean known = other != null && other.flow().key().equals(key);
-            PacketCount increase = increase(counted(known ? other : null), counted(installed));
-            FlowCounterKey.of(installed.flow())
-                    .forEach(counted -> increases.merge(counted, increase, PacketCount::plus));
-        }
     }
 
     /**

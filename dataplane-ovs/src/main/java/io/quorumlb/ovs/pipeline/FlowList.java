@@ -2,18 +2,23 @@ package io.quorumlb.ovs.pipeline;
 
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.SlotFlows;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Collects the flows of a pipeline, at most one per key. */
 final class FlowList {
     private final List<Flow> flows = new ArrayList<>();
     private final Map<FlowKey, Flow> byKey = new HashMap<>();
+    private final SortedMap<Integer, SlotFlows> slots = new TreeMap<>();
 
     /**
      * Adds a flow and ignores a duplicate. Two listeners may need the same flow, and a member that was deleted and
@@ -40,9 +45,9 @@ final class FlowList {
         add(table, 0, Match.of(), Cookie.of(Cookie.Kind.MISS, 0, table.id()));
     }
 
-    /** Adds a flow whose key is known to be unique. Skipping the check matters for tens of thousands of slots. */
-    void addUnique(Flow flow) {
-        flows.add(flow);
+    /** Sets the slot flows of a pool. */
+    void addSlots(int pool, SlotFlows ofPool) {
+        slots.put(pool, ofPool);
     }
 
     /** Returns true if the table has a flow. */
@@ -51,6 +56,16 @@ final class FlowList {
     }
 
     List<Flow> flows() {
-        return Collections.unmodifiableList(flows);
+        List<Flow> all = new ArrayList<>(flows);
+        for (SlotFlows ofPool : slots.values()) {
+            for (int index = 0; index < ofPool.size(); index++) {
+                all.add(ofPool.flow(index));
+            }
+        }
+        return Collections.unmodifiableList(all);
+    }
+
+    FlowSet toSet() {
+        return FlowSet.of(flows, slots);
     }
 }

@@ -3,6 +3,7 @@ package io.quorumlb.ovs.pipeline;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
@@ -55,6 +56,15 @@ public final class Pipeline {
      *     replies, or a member's address family differs from its VIP's
      */
     public static List<Flow> flows(SwitchIntent intent) {
+        return build(intent).flows();
+    }
+
+    /** Returns the result of {@link #flows(SwitchIntent)} in compact form. */
+    public static FlowSet flowSet(SwitchIntent intent) {
+        return build(intent).toSet();
+    }
+
+    private static FlowList build(SwitchIntent intent) {
         var pipeline = new Pipeline(intent);
         BASE_TABLES.forEach(pipeline.flows::addMiss);
         IngressFlows.add(intent, pipeline.flows);
@@ -75,7 +85,7 @@ public final class Pipeline {
         intent.pools().forEach(pipeline::addPool);
         pipeline.addSharedPorts();
         EgressFlows.addShared(intent, pipeline.flows);
-        return pipeline.flows.flows();
+        return pipeline.flows;
     }
 
     /**
@@ -83,7 +93,7 @@ public final class Pipeline {
      *
      * @throws IllegalArgumentException as {@link #flows(SwitchIntent)}, for these pools
      */
-    public static List<Flow> flows(SwitchIntent intent, SortedSet<Integer> pools) {
+    public static FlowSet flowSet(SwitchIntent intent, SortedSet<Integer> pools) {
         var pipeline = new Pipeline(intent);
         ListenerFlows.add(
                 intent,
@@ -92,7 +102,7 @@ public final class Pipeline {
                         .toList(),
                 pipeline.flows);
         intent.pools().stream().filter(pool -> pools.contains(pool.id())).forEach(pipeline::addPool);
-        return pipeline.flows.flows();
+        return pipeline.flows.toSet();
     }
 
     /**

@@ -8,16 +8,18 @@ import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
-import io.quorumlb.ovs.flow.FlowKey;
-import io.quorumlb.ovs.flow.FlowMap;
+import io.quorumlb.ovs.flow.FlowSet;
+import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.PoolFlows;
+import io.quorumlb.ovs.flow.SlotFlows;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -40,29 +42,43 @@ public final class ReadBack {
      * @param definitions the expected definition of each table, by pool ID; it gives M, and slots beyond M are ignored
      */
     public static SortedMap<Integer, SlotTable> slotTables(
-            Collection<Flow> flows, SortedMap<Integer, PoolDefinition> definitions) {
-        SortedMap<Integer, SortedMap<Integer, Integer>> ownersByPool = new TreeMap<>();
-        definitions.keySet().forEach(pool -> ownersByPool.put(pool, new TreeMap<>()));
-        for (Flow flow : flows) {
-            if (flow.key().table() != PipelineTable.SLOTS.id()) {
-                continue;
+            FlowSet flows, SortedMap<Integer, PoolDefinition> definitions) {
+        SortedMap<Integer, int[]> owners = new TreeMap<>();
+        definitions.forEach((set, definition) -> owners.put(set, new int[definition.slots()]));
+        for (PoolFlows pool : flows.pools()) {
+            SlotFlows slots = pool.slots();
+            for (int index = 0; index < slots.size(); index++) {
+                setOwner(owners, slots.set(index), slots.slot(index), slots.instructions(index));
             }
-            OptionalInt pool = matched(flow, Field.REG0);
-            OptionalInt slot = matched(flow, Field.REG1);
-            if (pool.isPresent() && slot.isPresent()) {
-                PoolDefinition definition = definitions.get(pool.getAsInt());
-                SortedMap<Integer, Integer> owners = ownersByPool.get(pool.getAsInt());
-                if (definition != null
-                        && owners != null
-                        && Integer.compareUnsigned(slot.getAsInt(), definition.slots()) < 0) {
-                    owners.put(slot.getAsInt(), owner(flow));
-                }
+        }
+        // Another program may have given a slot a flow of another form, such as a higher priority.
+        for (InstalledFlow installed : flows.withoutSlots()) {
+            Flow flow = installed.flow();
+            if (flow.key().table() == PipelineTable.SLOTS.id()) {
+                matched(flow, Field.REG0)
+                        .ifPresent(set -> matched(flow, Field.REG1)
+                                .ifPresent(slot -> setOwner(owners, set, slot, flow.instructions())));
             }
         }
         SortedMap<Integer, SlotTable> tables = new TreeMap<>();
-        definitions.forEach((pool, definition) ->
-                tables.put(pool, SlotTable.readBack(definition, ownersByPool.getOrDefault(pool, new TreeMap<>()))));
+        definitions.forEach((set, definition) -> {
+            int[] ofSet = Objects.requireNonNull(owners.get(set));
+            tables.put(set, SlotTable.readBack(definition, slot -> ofSet[slot]));
+        });
         return Collections.unmodifiableSortedMap(tables);
+    }
+
+    /** Returns the slot tables in a list of flows, by pool ID. */
+    public static SortedMap<Integer, SlotTable> slotTables(
+            Collection<Flow> flows, SortedMap<Integer, PoolDefinition> definitions) {
+        return slotTables(FlowSet.of(List.copyOf(flows), new TreeMap<>()), definitions);
+    }
+
+    private static void setOwner(SortedMap<Integer, int[]> owners, int set, int slot, List<Instruction> instructions) {
+        int[] ofSet = owners.get(set);
+        if (ofSet != null && slot >= 0 && slot < ofSet.length) {
+            ofSet[slot] = owner(instructions);
+        }
     }
 
     /**
@@ -70,23 +86,14 @@ public final class ReadBack {
      *
      * @param installed our flows before the change
      */
-    public static Optional<SortedSet<Integer>> affectedPools(
-            FlowDelta delta, SortedMap<FlowKey, InstalledFlow> installed) {
+    public static Optional<SortedSet<Integer>> affectedPools(FlowDelta delta, FlowSet installed) {
         if (delta.changesMeters()) {
             return Optional.empty();
         }
         SortedSet<Integer> pools = new TreeSet<>();
         delta.putGroups().forEach(group -> pools.add(SlotFunctions.poolOf(group.id())));
         delta.deleteGroups().forEach(group -> pools.add(SlotFunctions.poolOf(group)));
-        delta.add().forEach(flow -> {
-            pools.add(Cookie.pool(flow.cookie()));
-            Optional.ofNullable(installed.get(flow.key()))
-                    .ifPresent(replaced -> pools.add(Cookie.pool(replaced.flow().cookie())));
-        });
-        delta.delete()
-                .forEach(key -> pools.add(Optional.ofNullable(installed.get(key))
-                        .map(deleted -> Cookie.pool(deleted.flow().cookie()))
-                        .orElse(0)));
+        installed.cookiesTouchedBy(delta).forEach(cookie -> pools.add(Cookie.pool(cookie)));
         return pools.contains(0) ? Optional.empty() : Optional.of(pools);
     }
 
@@ -100,8 +107,7 @@ public final class ReadBack {
                 || !before.hasSameMeters(now)) {
             return Optional.empty();
         }
-        SortedSet<Integer> pools = new TreeSet<>();
-        now.symmetricDifference(before).forEach(flow -> pools.add(Cookie.pool(flow.cookie())));
+        SortedSet<Integer> pools = now.own().changedSince(before.own());
         return pools.contains(0) ? Optional.empty() : Optional.of(pools);
     }
 
@@ -113,36 +119,27 @@ public final class ReadBack {
      * @param partial their flows, with all ports, groups and meters
      */
     public static SwitchSnapshot merge(SwitchSnapshot full, SortedSet<Integer> pools, SwitchSnapshot partial) {
-        FlowMap<InstalledFlow> others = full.own().filtered(inPools(pools).negate());
+        // Another pool's group stays as it was, so that the next audit notices if it has changed.
+        SortedMap<Integer, Group> groups = new TreeMap<>(full.groups());
+        pools.forEach(pool -> groups.compute(
+                SlotFunctions.groupOf(pool), (id, _) -> partial.groups().get(id)));
         return new SwitchSnapshot(
-                others.with(partial.own()),
+                full.own().with(pools, partial.own()),
                 full.foreign(),
                 partial.ports(),
-                partial.groups(),
+                groups,
                 partial.meters(),
                 partial.otherMeters());
     }
 
-    /** Returns our flows whose cookies name one of the pools, without counters. */
-    public static FlowMap<Flow> flowsOf(SwitchSnapshot snapshot, SortedSet<Integer> pools) {
-        return snapshot.own().filtered(inPools(pools)).mapped(InstalledFlow::flow);
-    }
-
-    /** Uses a bit set because the predicate runs for every flow in the switch. */
-    private static Predicate<InstalledFlow> inPools(SortedSet<Integer> pools) {
-        BitSet selected = new BitSet();
-        pools.forEach(selected::set);
-        return installed -> selected.get(Cookie.pool(installed.flow().cookie()));
-    }
-
     /** Returns true if the switch has been programmed to forward for some pool. */
     public static boolean hasPools(SwitchSnapshot snapshot) {
-        return hasKind(snapshot.own().values(), Cookie.Kind.MARKER);
+        return hasKind(snapshot, Cookie.Kind.MARKER);
     }
 
     /** Returns true if the switch drops the packets of unknown connections, because its table was being filled. */
     public static boolean isFilling(SwitchSnapshot snapshot) {
-        return hasKind(snapshot.own().values(), Cookie.Kind.FILLING);
+        return hasKind(snapshot, Cookie.Kind.FILLING);
     }
 
     /** Returns the switch's flows without those that drop the packets of unknown connections during a transfer. */
@@ -154,13 +151,12 @@ public final class ReadBack {
 
     /** Returns true if the switch has the flows that write copies of connections into its table. */
     public static boolean receivesCopies(SwitchSnapshot snapshot) {
-        return snapshot.own().keySet().stream().anyMatch(key -> key.table() == PipelineTable.APPLY_COPY.id());
+        return snapshot.shared().keySet().stream().anyMatch(key -> key.table() == PipelineTable.APPLY_COPY.id());
     }
 
     /** Returns the MAC addresses to which the switch sends copies of connections. */
     public static SortedSet<MacAddress> copyReceivers(SwitchSnapshot snapshot) {
-        return snapshot.own().values().stream()
-                .map(InstalledFlow::flow)
+        return snapshot.flowsWithoutSlots().stream()
                 .filter(flow -> flow.key().table() == PipelineTable.SEND_COPY.id())
                 .flatMap(flow -> flow.instructions().stream())
                 .flatMap(instruction -> instruction instanceof Instruction.ApplyActions(List<Action> actions)
@@ -174,8 +170,9 @@ public final class ReadBack {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static boolean hasKind(Collection<InstalledFlow> flows, Cookie.Kind kind) {
-        return flows.stream()
+    private static boolean hasKind(SwitchSnapshot snapshot, Cookie.Kind kind) {
+        return snapshot.own().pools().stream()
+                .flatMap(pool -> pool.others().values().stream())
                 .anyMatch(installed -> Cookie.isKind(installed.flow().cookie(), kind));
     }
 
@@ -186,7 +183,7 @@ public final class ReadBack {
             if (flow.key().table() == PipelineTable.EGRESS.id()
                     && Cookie.isKind(flow.cookie(), Cookie.Kind.EGRESS)
                     && Cookie.object(flow.cookie()) != 0) {
-                written(flow, Field.ETH_DST)
+                written(flow.instructions(), Field.ETH_DST)
                         .ifPresent(mac -> macs.put(Cookie.object(flow.cookie()), new MacAddress(mac)));
             }
         }
@@ -205,7 +202,7 @@ public final class ReadBack {
         SortedMap<IpFamily, MacAddress> macs = new TreeMap<>();
         for (Flow flow : flows) {
             if (selected.test(flow)) {
-                written(flow, Field.ETH_DST)
+                written(flow.instructions(), Field.ETH_DST)
                         .ifPresent(mac -> macs.put(
                                 matched(flow, Field.ETH_TYPE).equals(OptionalInt.of(Headers.ETH_TYPE_IPV6))
                                         ? IpFamily.IPV6
@@ -234,15 +231,17 @@ public final class ReadBack {
     }
 
     /** A slot flow that does not continue to a member counts as having no owner. */
-    private static int owner(Flow flow) {
-        boolean forwards = flow.instructions().contains(new Instruction.GotoTable(PipelineTable.MEMBER.id()))
-                || flow.instructions().contains(new Instruction.GotoTable(PipelineTable.HANDOVER.id()))
-                || flow.instructions().contains(new Instruction.GotoTable(PipelineTable.ROUTE.id()));
-        return forwards ? (int) written(flow, Field.REG2).orElse(SlotTable.NO_OWNER) : SlotTable.NO_OWNER;
+    private static int owner(List<Instruction> instructions) {
+        boolean forwards = !instructions.isEmpty()
+                && instructions.getLast() instanceof Instruction.GotoTable(int next)
+                && (next == PipelineTable.MEMBER.id()
+                        || next == PipelineTable.HANDOVER.id()
+                        || next == PipelineTable.ROUTE.id());
+        return forwards ? (int) written(instructions, Field.REG2).orElse(SlotTable.NO_OWNER) : SlotTable.NO_OWNER;
     }
 
-    private static OptionalLong written(Flow flow, Field field) {
-        for (Instruction instruction : flow.instructions()) {
+    private static OptionalLong written(List<Instruction> instructions, Field field) {
+        for (Instruction instruction : instructions) {
             if (instruction instanceof Instruction.ApplyActions(List<Action> actions)) {
                 for (Action action : actions) {
                     if (action instanceof Action.SetField set && set.field() == field) {

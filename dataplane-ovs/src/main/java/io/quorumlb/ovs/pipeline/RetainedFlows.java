@@ -4,11 +4,14 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.Group;
+import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.InstalledMeter;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
+import io.quorumlb.ovs.flow.SlotFlows;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,10 +52,21 @@ public record RetainedFlows(SortedSet<Integer> pools, List<ServedListener> liste
      * Returns the desired flows and the retained ones. A desired flow replaces a retained flow with the same key, with
      * one exception: a listener of a retained pool keeps its choice of slots, such as its fallback pool.
      */
-    public List<Flow> merge(List<Flow> desired, Collection<Flow> installed) {
+    public FlowSet merge(FlowSet desired, FlowSet installed) {
         if (isEmpty()) {
             return desired;
         }
+        SortedMap<Integer, SlotFlows> slots = new TreeMap<>();
+        desired.pools().forEach(pool -> slots.put(pool.pool(), pool.slots()));
+        pools.forEach(pool -> slots.put(pool, installed.pool(pool).slots()));
+        return FlowSet.of(merge(withoutSlots(desired), withoutSlots(installed)), slots);
+    }
+
+    private static List<Flow> withoutSlots(FlowSet flows) {
+        return flows.withoutSlots().stream().map(InstalledFlow::flow).toList();
+    }
+
+    private List<Flow> merge(List<Flow> desired, List<Flow> installed) {
         SortedMap<FlowKey, Flow> retained = new TreeMap<>();
         SortedMap<FlowKey, Flow> choices = new TreeMap<>();
         // The intent decides which node responds for an owned VIP, even if all its listeners are retained.
@@ -92,9 +106,9 @@ public record RetainedFlows(SortedSet<Integer> pools, List<ServedListener> liste
 
     /** Returns the desired meters, and the installed ones that a retained flow needs, by ID. */
     public SortedMap<Integer, Meter> mergeMeters(
-            SortedMap<Integer, Meter> desired, SortedMap<Integer, InstalledMeter> installed, List<Flow> merged) {
+            SortedMap<Integer, Meter> desired, SortedMap<Integer, InstalledMeter> installed, FlowSet merged) {
         SortedMap<Integer, Meter> meters = new TreeMap<>(desired);
-        for (Flow flow : isEmpty() ? List.<Flow>of() : merged) {
+        for (Flow flow : isEmpty() ? List.<Flow>of() : withoutSlots(merged)) {
             ConnectionRateFlows.meterOf(flow)
                     .ifPresent(id -> Optional.ofNullable(installed.get(id))
                             .flatMap(InstalledMeter::meter)

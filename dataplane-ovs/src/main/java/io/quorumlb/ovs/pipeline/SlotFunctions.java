@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /**
  * Table 10: assigns a slot to a packet, by the flow table hash or by the datapath hash read in a group. The pool ID
@@ -140,12 +141,20 @@ public final class SlotFunctions {
 
     /** Returns all desired groups, by ID. */
     public static SortedMap<Integer, Group> groups(SwitchIntent intent) {
+        return groups(intent, _ -> true);
+    }
+
+    /** Returns the desired groups of the selected pools, by ID. The fingerprint group belongs to pool 0. */
+    public static SortedMap<Integer, Group> groups(SwitchIntent intent, IntPredicate pools) {
         SortedMap<Integer, Group> groups = new TreeMap<>();
-        groups.put(FINGERPRINT_GROUP, fingerprintGroup());
+        if (pools.test(0)) {
+            groups.put(FINGERPRINT_GROUP, fingerprintGroup());
+        }
         for (ServedPool pool : intent.pools()) {
-            boolean used = intent.listeners().stream()
-                    .filter(listener -> listener.reaches(pool.id()))
-                    .anyMatch(listener -> usesGroup(intent.slotFunction(), listener));
+            boolean used = pools.test(pool.id())
+                    && intent.listeners().stream()
+                            .filter(listener -> listener.reaches(pool.id()))
+                            .anyMatch(listener -> usesGroup(intent.slotFunction(), listener));
             if (used) {
                 int id = groupOf(pool.id());
                 groups.put(id, group(id, pool.id(), pool.hashedSlots()));

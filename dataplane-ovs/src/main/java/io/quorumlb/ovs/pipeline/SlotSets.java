@@ -5,15 +5,16 @@ import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
-import io.quorumlb.ovs.flow.Flow;
-import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
+import io.quorumlb.ovs.flow.SlotFlows;
 import io.quorumlb.ovs.pipeline.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
@@ -104,21 +105,23 @@ public final class SlotSets {
     /** Adds the slot sets of a pool that its listeners can use. */
     static void add(ServedPool pool, List<ServedListener> listeners, FlowList flows) {
         boolean always = HandoverFlows.always(pool, listeners);
-        add(
+        int failOpenSlots = pool.failOpen()
+                .map(table -> Math.max(table.slots(), pool.hashedSlots()))
+                .orElse(0);
+        var slots = new SlotFlows.Builder(pool.hashedSlots() + failOpenSlots);
+        addSlots(
                 pool,
                 Cookie.Kind.SLOT,
                 pool.id(),
                 pool.table(),
                 (slot, owner) -> instructions(pool, always, slot, owner),
-                flows);
-        pool.failOpen()
-                .ifPresent(table -> add(
-                        pool,
-                        Cookie.Kind.FAIL_OPEN,
-                        failOpen(pool.id()),
-                        table,
-                        (_, owner) -> untracked(owner),
-                        flows));
+                slots);
+        addFailClose(pool, pool.id(), flows);
+        pool.failOpen().ifPresent(table -> {
+            addSlots(pool, Cookie.Kind.FAIL_OPEN, failOpen(pool.id()), table, (_, owner) -> untracked(owner), slots);
+            addFailClose(pool, failOpen(pool.id()), flows);
+        });
+        flows.addSlots(pool.id(), slots.build());
         boolean rejects = listeners.stream()
                 .anyMatch(listener ->
                         listener.poolId() == pool.id() && listener.whenEmpty() instanceof EmptyPolicy.Reject);
@@ -148,41 +151,62 @@ public final class SlotSets {
     }
 
     /** @param instructions gives the instructions for a slot and its owner; none if the slot needs no flow */
-    private static void add(
+    private static void addSlots(
             ServedPool pool,
             Cookie.Kind kind,
             int set,
             SlotTable table,
             BiFunction<Integer, Integer, List<Instruction>> instructions,
-            FlowList flows) {
-        Match ofSet = Match.of().with(Field.REG0, set);
+            SlotFlows.Builder flows) {
+        Map<Long, List<Instruction>> byVariant = new HashMap<>();
         int slots = Math.max(table.slots(), pool.hashedSlots());
         for (int slot = 0; slot < slots; slot++) {
             int owner = table.owner(slot % table.slots());
-            List<Instruction> ofSlot = instructions.apply(slot, owner);
+            Long variant = kind == Cookie.Kind.SLOT ? variant(pool, slot, owner) : owner;
+            List<Instruction> ofSlot = byVariant.get(variant);
+            if (ofSlot == null) {
+                ofSlot = instructions.apply(slot, owner);
+                byVariant.put(variant, ofSlot);
+            }
             if (!ofSlot.isEmpty()) {
                 boolean inTable = slot < table.slots() && owner != SlotTable.NO_OWNER;
-                flows.addUnique(new Flow(
-                        new FlowKey(PipelineTable.SLOTS.id(), 100, ofSet.with(Field.REG1, slot)),
-                        Cookie.of(inTable ? kind : Cookie.Kind.HANDOVER_SLOT, pool.id(), slot),
-                        ofSlot));
+                flows.add(set, slot, Cookie.of(inTable ? kind : Cookie.Kind.HANDOVER_SLOT, pool.id(), slot), ofSlot);
             }
         }
-        flows.add(PipelineTable.SLOTS, 50, ofSet, Cookie.of(Cookie.Kind.FAIL_CLOSE, pool.id(), 0));
+    }
+
+    /** Packs everything in which the {@link #instructions} of a pool's slots differ. */
+    private static long variant(ServedPool pool, int slot, int owner) {
+        boolean learning = pool.slotTracking().isPresent()
+                && pool.slotTracking().get().learning().contains(slot);
+        return (learning ? Long.MIN_VALUE : 0) | (long) previousOwner(pool, slot) << Integer.SIZE | owner;
+    }
+
+    private static int previousOwner(ServedPool pool, int slot) {
+        if (pool.slotTracking().isPresent()) {
+            return pool.slotTracking().get().previousOwner(slot);
+        }
+        return pool.slotHandover().isPresent() ? pool.slotHandover().get().previousOwner(slot) : SlotTable.NO_OWNER;
+    }
+
+    private static void addFailClose(ServedPool pool, int set, FlowList flows) {
+        flows.add(
+                PipelineTable.SLOTS,
+                50,
+                Match.of().with(Field.REG0, set),
+                Cookie.of(Cookie.Kind.FAIL_CLOSE, pool.id(), 0));
     }
 
     /** @param always whether the released flows track all slots of the pool */
     private static List<Instruction> instructions(ServedPool pool, boolean always, int slot, int owner) {
+        int previousOwner = previousOwner(pool, slot);
         if (pool.slotTracking().isPresent()) {
             PoolTracking tracking = pool.slotTracking().get();
-            int previousOwner = tracking.previousOwner(slot);
             return previousOwner == SlotTable.NO_OWNER
                     ? untracked(owner)
                     : RouteFlows.trackedSlot(
                             owner, previousOwner, tracking.learning().contains(slot));
         }
-        int previousOwner =
-                pool.slotHandover().isPresent() ? pool.slotHandover().get().previousOwner(slot) : SlotTable.NO_OWNER;
         return owner == SlotTable.NO_OWNER || (previousOwner == SlotTable.NO_OWNER && !always)
                 ? untracked(owner)
                 : HandoverFlows.slot(owner, previousOwner);

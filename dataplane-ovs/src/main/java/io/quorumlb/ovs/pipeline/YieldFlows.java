@@ -72,7 +72,7 @@ public final class YieldFlows {
         vips.forEach((vip, ownership) -> {
             if (ownership.owner()) {
                 Action.Learn learn = learn(vip, ownership.revision());
-                InstalledFlow found = snapshot.own().get(learn.key());
+                InstalledFlow found = snapshot.shared().get(learn.key());
                 if (found != null && found.flow().cookie() == learn.cookie()) {
                     yielded.add(vip);
                 }

@@ -164,6 +164,7 @@ class EveryEncoderTest {
                 "RequestEncoder.flowMonitorRequest",
                 out -> RequestEncoder.flowMonitorRequest(7, FlowFilter.WITHOUT_CLIENTS.subList(0, 2), out));
         requests.put("RequestEncoder.groupsRequest", out -> RequestEncoder.groupsRequest(8, out));
+        requests.put("RequestEncoder.tablesRequest", out -> RequestEncoder.tablesRequest(8, out));
         requests.put("RequestEncoder.subscribePacketIns", out -> RequestEncoder.subscribePacketIns(9, out));
         requests.put("MeterCodec.add", out -> MeterCodec.add(new Meter(7, 1000, 200), 9, out));
         requests.put("MeterCodec.delete", out -> MeterCodec.delete(0x5155_0007, 9, out));

@@ -31,8 +31,7 @@ class FlowUpdateDecoderTest {
     private static List<FlowChange> decode(String hex) {
         ByteBuf bytes = Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump(hex));
         try {
-            return assertInstanceOf(
-                            Message.FlowUpdates.class, MessageDecoder.decodeMessage(bytes, new DecodedFlowCache()))
+            return assertInstanceOf(Message.FlowUpdates.class, MessageDecoder.decodeMessage(bytes))
                     .changes();
         } finally {
             bytes.release();
@@ -89,8 +88,7 @@ class FlowUpdateDecoderTest {
             }
             ByteBuf bytes = Unpooled.wrappedBuffer(altered);
             try {
-                var message = assertInstanceOf(
-                        Message.FlowUpdates.class, MessageDecoder.decodeMessage(bytes, new DecodedFlowCache()));
+                var message = assertInstanceOf(Message.FlowUpdates.class, MessageDecoder.decodeMessage(bytes));
                 assertTrue(message.changes().size() <= 8, message::toString);
             } catch (MalformedMessageException _) {
                 // That is the other thing it may do.

@@ -59,7 +59,7 @@ class OpenFlowFuzzTest extends FuzzTarget {
     }
 
     private static Message decode(byte[] message) {
-        return MessageDecoder.decodeMessage(Unpooled.wrappedBuffer(message), new DecodedFlowCache());
+        return MessageDecoder.decodeMessage(Unpooled.wrappedBuffer(message));
     }
 
     /** Delivers the input in pieces. After a malformed message, the decoder must decode nothing more. */

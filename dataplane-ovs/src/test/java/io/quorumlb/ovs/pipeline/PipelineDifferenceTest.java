@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.maglev.PoolDefinition;
@@ -15,6 +16,7 @@ import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.pipeline.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
@@ -76,9 +78,13 @@ class PipelineDifferenceTest {
     }
 
     private static void assertSame(SwitchIntent before, SwitchIntent after, SortedSet<Integer> pools, String where) {
-        assertEquals(new TreeMap<>(of(after, pools)), byKey(Pipeline.flows(after, pools)), where);
+        assertEquals(
+                new TreeMap<>(of(after, pools)),
+                Pipeline.flowSet(after, pools).sorted().mapped(InstalledFlow::flow),
+                where);
         FlowDelta all = FlowDelta.between(byKey(Pipeline.flows(before)), Pipeline.flows(after));
-        assertEquals(all, FlowDelta.between(of(before, pools), Pipeline.flows(after, pools)), where);
+        assertEquals(
+                all, FlowDelta.between(Pipeline.flowSet(before).only(pools), Pipeline.flowSet(after, pools)), where);
     }
 
     private static SortedMap<FlowKey, Flow> of(SwitchIntent intent, SortedSet<Integer> pools) {

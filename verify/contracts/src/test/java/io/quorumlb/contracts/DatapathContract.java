@@ -187,7 +187,7 @@ abstract class DatapathContract extends EmptyPoolContract {
             assertEquals(List.of(), part.foreign());
             assertEquals(whole.ports(), part.ports());
             assertEquals(whole.groups(), part.groups());
-            assertEquals(List.of(), ReadBack.merge(whole, pools, part).symmetricDifference(whole));
+            assertEquals(whole.flows(), ReadBack.merge(whole, pools, part).flows());
 
             List<Flow> fewer = new ArrayList<>(flows);
             fewer.removeIf(flow -> Cookie.pool(flow.cookie()) == 3);
@@ -197,9 +197,8 @@ abstract class DatapathContract extends EmptyPoolContract {
             SortedSet<Integer> changed = new TreeSet<>(List.of(3));
             assertEquals(0, datapath.readBack(changed).own().size());
             assertEquals(
-                    List.of(),
-                    ReadBack.merge(whole, changed, datapath.readBack(changed))
-                            .symmetricDifference(datapath.readBack()));
+                    ReadBack.merge(whole, changed, datapath.readBack(changed)).flows(),
+                    datapath.readBack().flows());
         }
     }
 
@@ -218,11 +217,11 @@ abstract class DatapathContract extends EmptyPoolContract {
                         .boxed()
                         .collect(Collectors.toCollection(TreeSet::new));
                 SwitchSnapshot part = datapath.readBack(block);
-                assertEquals(ReadBack.flowsOf(whole, block), part.ownFlows(), "from " + first);
+                assertEquals(whole.only(block).ownFlows(), part.ownFlows(), "from " + first);
                 assertEquals(List.of(), part.foreign());
                 block.remove(first + 1);
                 assertEquals(
-                        ReadBack.flowsOf(whole, block), datapath.readBack(block).ownFlows(), "most from " + first);
+                        whole.only(block).ownFlows(), datapath.readBack(block).ownFlows(), "most from " + first);
             }
         }
     }

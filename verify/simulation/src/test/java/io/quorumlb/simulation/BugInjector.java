@@ -336,7 +336,7 @@ final class BugInjector {
             FlowMap<InstalledFlow> old = memory(node)
                     .flows
                     .map(FlowMap::of)
-                    .orElse(part.own())
+                    .orElse(part.own().sorted())
                     .filtered(held -> pools.contains(Cookie.pool(held.flow().cookie())));
             return new NodeEvent.PoolsRead(
                     pools, new SwitchSnapshot(old, part.foreign(), part.ports(), part.groups()), flowMods);

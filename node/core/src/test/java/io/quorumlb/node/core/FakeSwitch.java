@@ -75,10 +75,7 @@ public final class FakeSwitch {
         if (!reachable) {
             return new NodeEvent.SwitchFailed("br-lb.mgmt: connection refused");
         }
-        FlowMap<InstalledFlow> own = snapshot()
-                .own()
-                .filtered(held -> pools.contains(Cookie.pool(held.flow().cookie())));
-        return new NodeEvent.PoolsRead(pools, new SwitchSnapshot(own, List.of(), ports, groups, meters), flowModsSent);
+        return new NodeEvent.PoolsRead(pools, snapshot().only(pools), flowModsSent);
     }
 
     private SwitchSnapshot snapshot() {

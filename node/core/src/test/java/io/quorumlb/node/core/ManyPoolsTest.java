@@ -17,10 +17,8 @@ import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.pipeline.Cookie;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -126,21 +124,7 @@ class ManyPoolsTest {
     }
 
     @Test
-    void aLargeSwitchIsAuditedByParts() {
-        cluster.run(Duration.ofSeconds(10));
-        assertEquals(0, n2.wanted(NodeEffect.ReadSwitch.class).size());
-        List<SortedSet<Integer>> parts = parts();
-        assertEquals(
-                Set.of(0, 32, 64, 96),
-                parts.subList(0, 4).stream().map(SortedSet::first).collect(Collectors.toSet()));
-        assertTrue(parts.stream().allMatch(part -> part.size() == AT_ONCE), parts::toString);
-        assertTrue(parts.size() >= 16 && parts.size() <= 24, "four every two seconds: " + parts.size());
-        assertTrue(n2.report().datapath().readBackAge().compareTo(Duration.ofSeconds(3)) < 0);
-        assertEquals(POOLS + 1, converged());
-    }
-
-    @Test
-    void whatAPartFindsWrongIsPutRightAndSaid() {
+    void auditRepairsAndCountsAMissingFlowOfAPool() {
         Flow lost = n2.ovs.flows.values().stream()
                 .filter(flow -> Cookie.pool(flow.cookie()) == ClusterFixture.WEB + 70)
                 .findFirst()
@@ -153,7 +137,7 @@ class ManyPoolsTest {
     }
 
     @Test
-    void aFlowOfNoPoolThatIsGoneIsFoundByAPart() {
+    void auditRepairsAMissingSharedFlow() {
         Flow lost = n2.ovs.flows.values().stream()
                 .filter(flow -> Cookie.pool(flow.cookie()) == 0)
                 .findFirst()
@@ -165,6 +149,7 @@ class ManyPoolsTest {
     @Test
     void aSwitchLostWhileAPartIsReadIsReadWhole() {
         n2.muted.add(NodeEffect.ReadPools.class);
+        moveTheMember();
         cluster.until(() -> !parts().isEmpty(), Duration.ofSeconds(3));
         NodeEvent answer = n2.ovs.readBack(parts().getLast(), 0);
         // The part was read before the switch came back empty, and arrives after that was heard.
@@ -176,17 +161,6 @@ class ManyPoolsTest {
         cluster.run(TICK.multipliedBy(3));
         assertEquals(0, converged());
         assertEquals(1, n2.wanted(NodeEffect.ReadSwitch.class).size());
-    }
-
-    @Tag("long")
-    @Test
-    void othersFlowsAreLookedForInAllOfItNowAndThen() {
-        // Nearly a pause between two steps: three hundred seconds are few steps.
-        for (int i = 0; i < 340; i++) {
-            cluster.tick(Duration.ofMillis(900));
-        }
-        assertEquals(1, n2.wanted(NodeEffect.ReadSwitch.class).size(), "all of it every five minutes");
-        assertTrue(parts().size() > 40, "by parts all the time");
     }
 
     @Test

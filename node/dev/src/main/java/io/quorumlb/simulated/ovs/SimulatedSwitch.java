@@ -4,7 +4,6 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
-import io.quorumlb.ovs.flow.FlowMap;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.SwitchPort;
@@ -15,7 +14,6 @@ import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.Datapath;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.DatapathException.Outcome;
-import io.quorumlb.ovs.pipeline.Cookie;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -118,10 +116,7 @@ public final class SimulatedSwitch implements Datapath {
             if (fullReadEpoch != connectedEpoch) {
                 throw new DatapathException(Outcome.UNREACHABLE, "a new connection must read the whole switch first");
             }
-            SwitchSnapshot snapshot = snapshot();
-            FlowMap<InstalledFlow> own = snapshot.own()
-                    .filtered(held -> pools.contains(Cookie.pool(held.flow().cookie())));
-            return new SwitchSnapshot(own, List.of(), snapshot.ports(), snapshot.groups(), snapshot.meters());
+            return snapshot().only(pools);
         }
 
         @Override

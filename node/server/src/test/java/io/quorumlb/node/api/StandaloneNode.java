@@ -49,7 +49,6 @@ import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
-import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.ovs.pipeline.PacketPath;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.Examination;
@@ -235,16 +234,8 @@ final class StandaloneNode implements AutoCloseable {
             }
             case NodeEffect.ReadBarrier _ -> inbox.deliver(new NodeEvent.BarrierFinished(true));
             case NodeEffect.ReadSwitch _ -> inbox.deliver(new NodeEvent.SwitchRead(snapshot(), 0));
-            case NodeEffect.ReadPools(var pools) -> {
-                FlowMap<InstalledFlow> own = snapshot()
-                        .own()
-                        .filtered(held -> pools.contains(Cookie.pool(held.flow().cookie())));
-                inbox.deliver(new NodeEvent.PoolsRead(
-                        pools,
-                        new SwitchSnapshot(
-                                own, List.of(), snapshot().ports(), snapshot().groups()),
-                        0));
-            }
+            case NodeEffect.ReadPools(var pools) ->
+                inbox.deliver(new NodeEvent.PoolsRead(pools, snapshot().only(pools), 0));
             case NodeEffect.ChangeSwitch(FlowDelta delta) -> {
                 delta.add().forEach(flow -> flows.put(flow.key(), new InstalledFlow(flow, 0, 0)));
                 delta.delete().forEach(flows::remove);

@@ -9,63 +9,110 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
-import io.quorumlb.ovs.flow.FlowMap;
-import io.quorumlb.ovs.flow.InstalledFlow;
-import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.flow.FlowSet;
+import io.quorumlb.ovs.install.CookieOwner;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.install.OvsBridge;
+import io.quorumlb.ovs.install.OvsDatapath;
+import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.testbed.PrivateSwitch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Measures the median time to process the flows of 500 pools with 20 members and 256 slots each. Needs no switch. */
+/** Measures the cost of pools with 20 members and 256 slots each, on a private Open vSwitch. */
 public final class ManyFlowsBench {
-    private static final int POOLS = 500;
+
     private static final int MEMBERS = 20;
-    private static final int ROUNDS = 11;
+    private static final int ROUNDS = 60;
     private static final MacAddress MAC = MacAddress.parse("02:00:00:00:aa:01");
 
     private ManyFlowsBench() {}
 
     /** Prints the table. */
-    public static void main(String[] arguments) {
-        List<Flow> flows = Pipeline.flows(intent(100));
-        List<Flow> others = Pipeline.flows(intent(0));
-        SwitchSnapshot held = new SwitchSnapshot(
-                FlowMap.of(flows, Flow::key).mapped(flow -> new InstalledFlow(flow, 0, 0)),
-                List.of(),
-                new TreeMap<>(),
-                new TreeMap<>());
-        TreeSet<Integer> one = new TreeSet<>(List.of(POOLS / 2));
-        System.out.printf("%d flows of %d pools%n", flows.size(), POOLS);
-        measure("copy all without counters", held::ownFlows);
-        measure("find those of one pool", () -> ReadBack.flowsOf(held, one));
-        measure("compute the desired flows", () -> Pipeline.flows(intent(100)));
-        measure("compare, nothing differs", () -> FlowDelta.between(held.ownFlows(), flows));
-        measure("compare, one member of each pool is out", () -> FlowDelta.between(held.ownFlows(), others));
+    public static void main(String[] arguments) throws IOException, DatapathException {
+        for (int pools : List.of(12, 500)) {
+            Path directory = Files.createTempDirectory("ovs-bench");
+            var bridge = new OvsBridge(directory, PrivateSwitch.BRIDGE, Duration.ofMinutes(1), Duration.ofMinutes(1));
+            try (var ovs = new PrivateSwitch(directory);
+                    var datapath = new OvsDatapath(
+                            bridge,
+                            new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
+                            SwitchWatcher.none(),
+                            Optional::empty)) {
+                run(
+                        datapath,
+                        Long.parseLong(Files.readString(ovs.directory().resolve("ovs-vswitchd.pid"))
+                                .strip()),
+                        pools);
+            }
+        }
     }
 
-    private static void measure(String what, Runnable work) {
-        long[] nanos = new long[ROUNDS];
-        for (int round = 0; round < ROUNDS; round++) {
-            long start = System.nanoTime();
-            work.run();
-            nanos[round] = System.nanoTime() - start;
+    private static void run(OvsDatapath datapath, long switchPid, int pools) throws DatapathException {
+        List<SwitchIntent> intents = List.of(intent(pools, 100), intent(pools, 0));
+        FlowSet empty = datapath.readBack().own();
+        System.out.printf("%n%-36s %10s %10s %10s%n", pools + " pools, mean ms", "elapsed", "CPU, ours", "CPU, OVS");
+        measure("install all and read back", switchPid, 1, _ -> {
+            datapath.install(FlowDelta.between(empty, Pipeline.flowSet(intents.getFirst())));
+            var _ = datapath.readBack();
+        });
+        FlowSet held = datapath.readBack().own();
+        measure(
+                "compute and compare " + held.size() + " flows",
+                switchPid,
+                5,
+                _ -> FlowDelta.between(held, Pipeline.flowSet(intents.getFirst())));
+        measure("idle audit", switchPid, ROUNDS, _ -> datapath.readBack());
+        var one = new TreeSet<>(List.of(pools / 2));
+        measure("change one pool and read back", switchPid, ROUNDS, round -> {
+            datapath.install(FlowDelta.between(
+                    Pipeline.flowSet(intents.get(round % 2), one), Pipeline.flowSet(intents.get(1 - round % 2), one)));
+            var _ = datapath.readBack(one);
+        });
+    }
+
+    private interface Work {
+        void run(int round) throws DatapathException;
+    }
+
+    private static void measure(String name, long switchPid, int rounds, Work work) throws DatapathException {
+        long theirs = cpuNanos(switchPid);
+        long ours = cpuNanos(ProcessHandle.current().pid());
+        long start = System.nanoTime();
+        for (int round = 0; round < rounds; round++) {
+            work.run(round);
         }
-        Arrays.sort(nanos);
-        System.out.printf("%-42s %8.1f ms%n", what, nanos[ROUNDS / 2] / 1e6);
+        double scale = 1e6 * rounds;
+        System.out.printf(
+                "%-36s %10.1f %10.1f %10.1f%n",
+                name,
+                (System.nanoTime() - start) / scale,
+                (cpuNanos(ProcessHandle.current().pid()) - ours) / scale,
+                (cpuNanos(switchPid) - theirs) / scale);
+    }
+
+    private static long cpuNanos(long pid) {
+        return ProcessHandle.of(pid)
+                .flatMap(process -> process.info().totalCpuDuration())
+                .orElseThrow()
+                .toNanos();
     }
 
     /** Returns the desired switch state. The first member of each pool has the given weight, the others 100. */
-    private static SwitchIntent intent(int first) {
+    private static SwitchIntent intent(int count, int first) {
         List<ServedPool> pools = new ArrayList<>();
-        for (int id = 1; id <= POOLS; id++) {
+        for (int id = 1; id <= count; id++) {
             List<TableMember> table = new ArrayList<>();
             List<ServedMember> members = new ArrayList<>();
             for (int i = 0; i < MEMBERS; i++) {

@@ -35,8 +35,7 @@ final class SourceNatIntent {
                     .flatMap(router -> step.neighbours
                             .mac(attachment.interfaceName(), router)
                             .or(() -> Optional.ofNullable(ReadBack.replyRouterMacs(
-                                            snapshot.ownFlows().values(),
-                                            port.port().number())
+                                            snapshot.sharedFlows(), port.port().number())
                                     .get(family))))
                     .ifPresent(mac -> routers.put(family, mac));
         }

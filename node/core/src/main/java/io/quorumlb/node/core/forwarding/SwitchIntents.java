@@ -2,6 +2,7 @@ package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Affinity;
+import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -58,12 +59,12 @@ public final class SwitchIntents {
      * @param scope the pools whose result may have changed since the last call, including deleted pools
      */
     public static void updateServedPools(StepContext step, SortedSet<Integer> scope) {
-        SortedMap<Integer, BuiltTable> built = new TreeMap<>(step.datapath.built());
-        SortedMap<Integer, ServedPool> serving = new TreeMap<>(step.datapath.serving());
+        IdMap<BuiltTable> built = step.datapath.built();
+        IdMap<ServedPool> serving = step.datapath.serving();
         SortedMap<Integer, MacAddress> installedMacs = step.datapath.serving().isEmpty()
                 ? step.datapath
                         .snapshot()
-                        .map(snapshot -> ReadBack.memberMacs(snapshot.ownFlows().values()))
+                        .map(snapshot -> ReadBack.memberMacs(snapshot.flowsWithoutSlots()))
                         .orElse(new TreeMap<>())
                 : new TreeMap<>();
         SortedMap<Integer, Defect> unbuilt =
@@ -71,11 +72,12 @@ public final class SwitchIntents {
         for (int poolId : scope) {
             Optional<PoolGeneration> generation = step.log.cluster().generation(poolId);
             Pool pool = step.log.cluster().model().pools().get(poolId);
-            Optional<BuiltTable> old = Optional.ofNullable(built.remove(poolId));
+            Optional<BuiltTable> old = built.find(poolId);
+            built = built.without(poolId);
             boolean failedBefore = unbuilt.remove(poolId) != null;
             step.dirty |= failedBefore;
             if (pool == null) {
-                serving.remove(poolId);
+                serving = serving.without(poolId);
             } else if (generation.isPresent()) {
                 try {
                     BuiltTable table = old.filter(known -> known.generation().equals(generation.get()))
@@ -86,9 +88,9 @@ public final class SwitchIntents {
                     Optional<ServedPool> before = Optional.ofNullable(serving.get(poolId));
                     ServedPool now = served(step, table, before, installedMacs);
                     if (table.asExpected() && withoutMac(now, table).isEmpty() && !before.equals(Optional.of(now))) {
-                        serving.put(poolId, now);
+                        serving = serving.with(poolId, now);
                     }
-                    built.put(poolId, table);
+                    built = built.with(poolId, table);
                     // The leader waits for this digest.
                     step.dirty |= table.upgradeTable().isPresent();
                 } catch (RuntimeException e) {
@@ -253,7 +255,7 @@ public final class SwitchIntents {
                 .or(() -> step.datapath.compared().flatMap(intent -> intent.nextHop(family)))
                 .or(() -> step.datapath.verified().flatMap(intent -> intent.nextHop(family)))
                 .or(() -> Optional.ofNullable(
-                        ReadBack.nextHopMacs(snapshot.ownFlows().values()).get(family)))
+                        ReadBack.nextHopMacs(snapshot.sharedFlows()).get(family)))
                 .ifPresent(mac -> nextHops.put(family, mac)));
         // Includes listeners whose pool cannot be served yet: it may still forward with the flows found in the switch.
         List<ServedListener> listeners = step.log.cluster().model().listeners().values().stream()

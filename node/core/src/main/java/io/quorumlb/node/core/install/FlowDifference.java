@@ -1,18 +1,15 @@
 package io.quorumlb.node.core.install;
 
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
-import io.quorumlb.ovs.flow.FlowMap;
+import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.ConnectionRateFlows;
 import io.quorumlb.ovs.pipeline.Pipeline;
-import io.quorumlb.ovs.pipeline.ReadBack;
 import io.quorumlb.ovs.pipeline.RetainedFlows;
 import io.quorumlb.ovs.pipeline.SlotFunctions;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
-import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -23,10 +20,8 @@ import java.util.TreeMap;
  *
  * @param scope the pools that may differ; empty if any flow may
  * @param batch the pools that were compared; empty if that is the whole scope
- * @param held the switch's flows that were compared
  */
-record FlowDifference(
-        Optional<SortedSet<Integer>> scope, Optional<SortedSet<Integer>> batch, FlowMap<Flow> held, FlowDelta delta) {
+record FlowDifference(Optional<SortedSet<Integer>> scope, Optional<SortedSet<Integer>> batch, FlowDelta delta) {
     /** The number of pools that are compared, changed and verified in one batch. */
     static final int POOLS_MAX = 32;
 
@@ -37,18 +32,18 @@ record FlowDifference(
         Optional<SortedSet<Integer>> batch = scope.filter(pools -> pools.size() > POOLS_MAX)
                 .flatMap(pools -> step.datapath.comparison().basis().map(basis -> basis.next(pools, POOLS_MAX)));
         Optional<SortedSet<Integer>> compared = batch.or(() -> scope);
-        FlowMap<Flow> held =
-                compared.map(pools -> ReadBack.flowsOf(snapshot, pools)).orElseGet(snapshot::ownFlows);
+        FlowSet held = compared.map(snapshot.own()::only).orElse(snapshot.own());
         RetainedFlows retained = step.datapath.quarantine().retained();
-        List<Flow> desired = compared.map(pools -> Pipeline.flows(intent, pools))
-                .orElseGet(() -> retained.merge(Pipeline.flows(intent), snapshot.flows()));
-        SortedMap<Integer, Group> groups = retained.mergeGroups(SlotFunctions.groups(intent), snapshot.groups());
+        FlowSet desired = compared.map(pools -> Pipeline.flowSet(intent, pools))
+                .orElseGet(() -> retained.merge(Pipeline.flowSet(intent), held));
+        SortedMap<Integer, Group> groups = compared.map(pools -> SlotFunctions.groups(intent, pools::contains))
+                .orElseGet(() -> retained.mergeGroups(SlotFunctions.groups(intent), snapshot.groups()));
         FlowDelta delta = FlowDelta.between(held, desired)
-                .withGroups(of(batch, snapshot.groups()), of(batch, groups))
+                .withGroups(compared.map(pools -> groupsOf(pools, snapshot)).orElse(snapshot.groups()), groups)
                 .withMeters(
                         snapshot.meters(),
                         retained.mergeMeters(ConnectionRateFlows.meters(intent), snapshot.meters(), desired));
-        return new FlowDifference(scope, batch, held, delta);
+        return new FlowDifference(scope, batch, delta);
     }
 
     /** Returns true if the intent alone decides which flows the switch should hold. */
@@ -56,10 +51,10 @@ record FlowDifference(
         return step.datapath.quarantine().retained().isEmpty();
     }
 
-    /** Returns the groups of the given pools, or all groups. */
-    private static SortedMap<Integer, Group> of(Optional<SortedSet<Integer>> pools, SortedMap<Integer, Group> groups) {
-        SortedMap<Integer, Group> those = new TreeMap<>(groups);
-        pools.ifPresent(some -> those.keySet().removeIf(group -> !some.contains(SlotFunctions.poolOf(group))));
-        return those;
+    /** Returns the installed groups of the given pools. */
+    private static SortedMap<Integer, Group> groupsOf(SortedSet<Integer> pools, SwitchSnapshot snapshot) {
+        SortedMap<Integer, Group> groups = new TreeMap<>();
+        pools.forEach(pool -> groups.computeIfAbsent(SlotFunctions.groupOf(pool), snapshot.groups()::get));
+        return groups;
     }
 }

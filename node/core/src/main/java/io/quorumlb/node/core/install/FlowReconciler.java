@@ -10,6 +10,7 @@ import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.ReadBack;
+import io.quorumlb.ovs.pipeline.SlotSets;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,13 +72,7 @@ public final class FlowReconciler {
         // Almost every audit finds the same flows as before, and then the derived state stays valid.
         if (compared && changed.filter(SortedSet::isEmpty).isPresent()) {
             step.datapath = step.datapath.readUnchanged(snapshot, step.now, flowModsSent);
-        } else if (changed.isPresent()
-                && step.datapath.comparison().basis().isPresent()
-                && step.datapath
-                        .dump()
-                        .installed()
-                        .keySet()
-                        .equals(InstalledDigests.definitions(step).keySet())) {
+        } else if (changed.isPresent() && step.datapath.comparison().basis().isPresent()) {
             SortedSet<Integer> pools = changed.get();
             step.datapath = step.datapath.readSuspecting(
                     snapshot, InstalledDigests.changed(step, snapshot, pools), pools, step.now, flowModsSent);
@@ -93,9 +88,6 @@ public final class FlowReconciler {
     public static void onPoolsRead(StepContext step, SortedSet<Integer> pools, SwitchSnapshot part, long flowModsSent) {
         Optional<SwitchSnapshot> before = step.datapath.snapshot();
         boolean change = step.datapath.comparison().attempt().isPresent();
-        if (!change && before.isPresent() && SwitchAudit.onPartRead(step, before.get(), pools, part, flowModsSent)) {
-            return;
-        }
         if (before.isEmpty() || !change) {
             // The knowledge of the other flows was invalidated in the meantime.
             requestFullDump(step);
@@ -103,7 +95,7 @@ public final class FlowReconciler {
         }
         SwitchSnapshot snapshot = ReadBack.merge(before.get(), pools, part);
         step.datapath =
-                step.datapath.readPools(snapshot, InstalledDigests.of(step, part.ownFlows(), pools), flowModsSent);
+                step.datapath.readPools(snapshot, InstalledDigests.changed(step, snapshot, pools), flowModsSent);
     }
 
     private static void checkForeignFlows(StepContext step, SwitchSnapshot snapshot) {
@@ -226,14 +218,10 @@ public final class FlowReconciler {
         } else if (step.log.frozen(step.now)) {
             TableGaps.stopDropping(step, snapshot);
         }
-        if (step.datapath.phase() == Phase.IDLE) {
-            boolean audit = auditDue(step);
-            if (step.datapath.readAgainAt().filter(step.now::reached).isPresent()
-                    || (audit && !SwitchAudit.isIncremental(step, snapshot))) {
-                requestFullDump(step);
-            } else if (SwitchAudit.isIncremental(step, snapshot)) {
-                SwitchAudit.tick(step, snapshot, audit);
-            }
+        if (step.datapath.phase() == Phase.IDLE
+                && (auditDue(step)
+                        || step.datapath.readAgainAt().filter(step.now::reached).isPresent())) {
+            requestFullDump(step);
         }
     }
 
@@ -257,6 +245,7 @@ public final class FlowReconciler {
                 step.datapath.reconciledInputs().flatMap(inputs::changedPools).orElseGet(() -> all(step));
         if (!scope.isEmpty()) {
             SwitchIntents.updateServedPools(step, scope);
+            step.datapath = step.datapath.withInstalled(InstalledDigests.withCurrentSets(step, snapshot, scope));
         }
         SwitchIntents.intent(step, snapshot)
                 .ifPresent(intent ->
@@ -292,6 +281,7 @@ public final class FlowReconciler {
     private static SortedSet<Integer> all(StepContext step) {
         SortedSet<Integer> all =
                 new TreeSet<>(step.log.cluster().model().pools().keySet());
+        step.datapath.dump().installed().keySet().forEach(set -> all.add(SlotSets.poolOf(set)));
         all.addAll(step.datapath.built().keySet());
         all.addAll(step.datapath.serving().keySet());
         all.addAll(step.datapath.quarantine().unbuilt().keySet());
@@ -329,13 +319,6 @@ public final class FlowReconciler {
         if (step.datapath.compared().equals(Optional.of(intent))) {
             return;
         }
-        if (!step.datapath
-                .dump()
-                .installed()
-                .keySet()
-                .equals(InstalledDigests.definitions(step).keySet())) {
-            step.datapath = step.datapath.withInstalled(InstalledDigests.of(step, snapshot));
-        }
         FlowDifference difference = FlowDifference.between(step, snapshot, intent);
         FlowDelta delta = difference.delta();
         if (delta.isEmpty()) {
@@ -363,7 +346,8 @@ public final class FlowReconciler {
                     intent,
                     attempt.map(SwitchComparison.Attempt::count).orElse(0) + 1,
                     step.now.plus(CHANGE_RETRY),
-                    ReadBack.affectedPools(delta, snapshot.own()));
+                    ReadBack.affectedPools(
+                            delta, difference.scope().map(snapshot.own()::only).orElse(snapshot.own())));
             step.datapath = step.datapath.changing(next, difference.scope());
             step.emit(new NodeEffect.ChangeSwitch(delta));
         }
@@ -374,7 +358,7 @@ public final class FlowReconciler {
             StepContext step, SwitchSnapshot snapshot, SwitchIntent intent, FlowDifference difference) {
         if (difference.batch().isPresent()) {
             SortedSet<Integer> batch = difference.batch().get();
-            step.datapath = step.datapath.withInstalled(InstalledDigests.of(step, difference.held(), batch));
+            step.datapath = step.datapath.withInstalled(InstalledDigests.changed(step, snapshot, batch));
             SortedSet<Integer> left = new TreeSet<>(difference.scope().orElseThrow());
             left.removeAll(batch);
             step.datapath = step.datapath.matched(intent, batch, left);
@@ -385,7 +369,7 @@ public final class FlowReconciler {
             // The dump may have been interpreted with earlier table definitions.
             step.datapath = step.datapath.withInstalled(difference
                     .scope()
-                    .map(pools -> InstalledDigests.of(step, difference.held(), pools))
+                    .map(pools -> InstalledDigests.changed(step, snapshot, pools))
                     .orElseGet(() -> InstalledDigests.of(step, snapshot)));
             step.dirty = true;
         }

@@ -53,7 +53,7 @@ public final class FlowRepair {
             step.datapath = step.datapath.waiting(intent).readAgain(at);
             return false;
         }
-        List<FlowDifference> found = FlowDifference.of(snapshot.own(), delta);
+        List<FlowDifference> found = FlowDifference.of(snapshot.own().sorted(), delta);
         if (found.isEmpty() && delta.size() == 0) {
             // Only an unused meter is deleted, such as one left by a change that was interrupted.
             return true;

@@ -264,7 +264,7 @@ public final class HashFingerprint {
     }
 
     private static MacAddress router(SwitchSnapshot snapshot) {
-        return ReadBack.nextHopMacs(snapshot.flows()).values().stream()
+        return ReadBack.nextHopMacs(snapshot.sharedFlows()).values().stream()
                 .findFirst()
                 .orElse(PLACEHOLDER_MAC);
     }

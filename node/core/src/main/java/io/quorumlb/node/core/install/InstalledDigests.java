@@ -1,58 +1,73 @@
 package io.quorumlb.node.core.install;
 
+import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.ovs.flow.Flow;
-import io.quorumlb.ovs.flow.FlowMap;
+import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.ReadBack;
 import io.quorumlb.ovs.pipeline.SlotSets;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /** Computes the digest of each slot set from the flows read back from the switch. */
 final class InstalledDigests {
     private InstalledDigests() {}
 
     /** Returns the digests after the flows of only the given pools changed. */
-    static SortedMap<Integer, Digest> changed(StepContext step, SwitchSnapshot snapshot, SortedSet<Integer> pools) {
-        return pools.isEmpty() ? step.datapath.dump().installed() : of(step, ReadBack.flowsOf(snapshot, pools), pools);
-    }
-
-    /** Returns the known digests, with those of the given pools recomputed from the flows. */
-    static SortedMap<Integer, Digest> of(StepContext step, FlowMap<Flow> flows, SortedSet<Integer> pools) {
-        SortedMap<Integer, PoolDefinition> definitions = definitions(step);
-        SortedMap<Integer, Digest> digests = new TreeMap<>(step.datapath.dump().installed());
-        definitions.keySet().removeIf(set -> !pools.contains(SlotSets.poolOf(set)));
-        digests.keySet().removeIf(set -> pools.contains(SlotSets.poolOf(set)));
-        digests.putAll(digests(flows.values(), definitions));
-        return digests;
+    static IdMap<Digest> changed(StepContext step, SwitchSnapshot snapshot, SortedSet<Integer> pools) {
+        IdMap<Digest> digests = step.datapath.dump().installed();
+        for (int pool : pools) {
+            digests = digests.without(pool).without(SlotSets.failOpen(pool));
+        }
+        return with(digests, snapshot.own().only(pools), definitions(step, pools));
     }
 
     /** Returns the digests of all slot flows in the switch, by slot set. */
-    static SortedMap<Integer, Digest> of(StepContext step, SwitchSnapshot snapshot) {
-        return digests(snapshot.flows(), definitions(step));
+    static IdMap<Digest> of(StepContext step, SwitchSnapshot snapshot) {
+        return with(
+                IdMap.empty(),
+                snapshot.own(),
+                definitions(step, step.log.cluster().model().pools().keySet()));
     }
 
-    private static SortedMap<Integer, Digest> digests(
-            Collection<Flow> flows, SortedMap<Integer, PoolDefinition> definitions) {
-        SortedMap<Integer, Digest> digests = new TreeMap<>();
-        ReadBack.slotTables(flows, definitions).forEach((set, table) -> digests.put(set, table.digest()));
+    /** Adds and removes digests, so that each slot set of these pools has one. */
+    static IdMap<Digest> withCurrentSets(StepContext step, SwitchSnapshot snapshot, SortedSet<Integer> pools) {
+        IdMap<Digest> known = step.datapath.dump().installed();
+        Set<Integer> sets = definitions(step, pools).keySet();
+        SortedSet<Integer> differing = new TreeSet<>(pools);
+        differing.removeIf(pool -> IntStream.of(pool, SlotSets.failOpen(pool))
+                .allMatch(set -> known.containsKey(set) == sets.contains(set)));
+        return changed(step, snapshot, differing);
+    }
+
+    private static IdMap<Digest> with(
+            IdMap<Digest> others, FlowSet flows, SortedMap<Integer, PoolDefinition> definitions) {
+        IdMap<Digest> digests = others;
+        for (var table : ReadBack.slotTables(flows, definitions).entrySet()) {
+            digests = digests.with(table.getKey(), table.getValue().digest());
+        }
         return digests;
     }
 
     /** Returns the expected table definitions, by slot set. */
-    static SortedMap<Integer, PoolDefinition> definitions(StepContext step) {
+    private static SortedMap<Integer, PoolDefinition> definitions(StepContext step, Set<Integer> pools) {
         SortedMap<Integer, PoolDefinition> definitions = new TreeMap<>();
-        for (Pool pool : step.log.cluster().model().pools().values()) {
+        for (int id : pools) {
+            Pool pool = step.log.cluster().model().pools().get(id);
+            if (pool == null) {
+                continue;
+            }
             definitions.put(pool.id(), definition(step, pool));
             Optional.ofNullable(step.datapath.serving().get(pool.id()))
                     .flatMap(ServedPool::failOpen)

@@ -108,7 +108,7 @@ final class QuarantineInstaller {
         SortedSet<Integer> unserved = new TreeSet<>();
         SortedSet<IpAddress> vips = new TreeSet<>();
         if (!quarantine.defects().isEmpty()) {
-            SortedSet<Integer> forwarding = RetainedFlows.forwardingListeners(snapshot.flows());
+            SortedSet<Integer> forwarding = RetainedFlows.forwardingListeners(snapshot.flowsWithoutSlots());
             for (ServedListener listener : intent.listeners()) {
                 boolean affected = quarantine.of(Scope.LISTENER, listener.id()).isPresent()
                         || quarantine.of(Scope.POOL, listener.poolId()).isPresent();

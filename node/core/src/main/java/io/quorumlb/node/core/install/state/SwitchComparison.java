@@ -43,15 +43,11 @@ public record SwitchComparison(
             return new Basis(intent, new TreeSet<>(), 0, true);
         }
 
-        /**
-         * Marks pools whose flows changed.
-         *
-         * @param fullDump true if a full dump found the change
-         */
-        Basis suspecting(SortedSet<Integer> pools, boolean fullDump) {
+        /** Marks the pools that differ in a new full dump. */
+        Basis suspecting(SortedSet<Integer> pools) {
             SortedSet<Integer> more = new TreeSet<>(suspects);
             more.addAll(pools);
-            return new Basis(intent, more, after, current || fullDump);
+            return new Basis(intent, more, after, true);
         }
 
         /** Invalidates the basis until the next full dump, because flows may have changed during a pause. */
@@ -109,13 +105,7 @@ public record SwitchComparison(
     /** Marks the pools that differ in a new full dump. */
     SwitchComparison suspecting(SortedSet<Integer> pools) {
         return new SwitchComparison(
-                Optional.empty(), verified, lastMatched, attempt, basis.map(known -> known.suspecting(pools, true)));
-    }
-
-    /** Marks the pools that differ in a partial dump. */
-    SwitchComparison suspectingPart(SortedSet<Integer> pools) {
-        return new SwitchComparison(
-                Optional.empty(), verified, lastMatched, attempt, basis.map(known -> known.suspecting(pools, false)));
+                Optional.empty(), verified, lastMatched, attempt, basis.map(known -> known.suspecting(pools)));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.install.state;
 
 import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.node.core.install.state.SwitchComparison.Attempt;
@@ -11,12 +12,9 @@ import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import io.soabase.recordbuilder.core.RecordBuilder;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 
 /**
  * This node's knowledge of its switch.
@@ -40,8 +38,8 @@ public record SwitchState(
         Phase phase,
         FlowDumpState dump,
         Optional<MonotonicTime> readAgainAt,
-        SortedMap<Integer, BuiltTable> built,
-        SortedMap<Integer, ServedPool> serving,
+        IdMap<BuiltTable> built,
+        IdMap<ServedPool> serving,
         SwitchComparison comparison,
         RepairState repairs,
         SwitchOutage outage,
@@ -86,12 +84,6 @@ public record SwitchState(
         }
     }
 
-    public SwitchState {
-        // An unmodifiable map keeps its identity, which makes comparisons cheap.
-        built = Collections.unmodifiableSortedMap(built);
-        serving = Collections.unmodifiableSortedMap(serving);
-    }
-
     /** At most one call to the switch is in flight. */
     public enum Phase {
         IDLE,
@@ -108,8 +100,8 @@ public record SwitchState(
                 Phase.IDLE,
                 FlowDumpState.untried(now),
                 Optional.empty(),
-                new TreeMap<>(),
-                new TreeMap<>(),
+                IdMap.empty(),
+                IdMap.empty(),
                 SwitchComparison.none(),
                 RepairState.none(now),
                 SwitchOutage.none(),
@@ -150,39 +142,18 @@ public record SwitchState(
         return read(dump.unchanged(now, at, flowModsSent), comparison);
     }
 
-    public SwitchState read(
-            SwitchSnapshot now, SortedMap<Integer, Digest> digests, MonotonicTime at, long flowModsSent) {
+    public SwitchState read(SwitchSnapshot now, IdMap<Digest> digests, MonotonicTime at, long flowModsSent) {
         return read(dump.changed(now, digests, at, flowModsSent), comparison.outdated());
     }
 
     /** Records a full dump in which only the given pools changed. */
     public SwitchState readSuspecting(
-            SwitchSnapshot now,
-            SortedMap<Integer, Digest> digests,
-            SortedSet<Integer> pools,
-            MonotonicTime at,
-            long flowModsSent) {
+            SwitchSnapshot now, IdMap<Digest> digests, SortedSet<Integer> pools, MonotonicTime at, long flowModsSent) {
         return read(dump.changed(now, digests, at, flowModsSent), comparison.suspecting(pools));
     }
 
-    public SwitchState auditing(IncrementalAudit progress) {
-        return withDump(dump.auditing(progress));
-    }
-
-    /** Records one part of an incremental audit, in which the given pools changed. */
-    public SwitchState auditPartRead(
-            SwitchSnapshot now,
-            SortedMap<Integer, Digest> digests,
-            SortedSet<Integer> pools,
-            MonotonicTime at,
-            long flowModsSent) {
-        return read(
-                dump.partRead(now, digests, !pools.isEmpty(), at, flowModsSent),
-                pools.isEmpty() ? comparison : comparison.suspectingPart(pools));
-    }
-
     /** Records a pool dump. The time of the last full dump stays. */
-    public SwitchState readPools(SwitchSnapshot now, SortedMap<Integer, Digest> digests, long flowModsSent) {
+    public SwitchState readPools(SwitchSnapshot now, IdMap<Digest> digests, long flowModsSent) {
         return read(dump.changed(now, digests, flowModsSent), comparison.partlyOutdated());
     }
 
@@ -190,12 +161,11 @@ public record SwitchState(
         return read(dump.failed(reason, retryAt), SwitchComparison.none()).withReadAgainAt(Optional.empty());
     }
 
-    public SwitchState withInstalled(SortedMap<Integer, Digest> digests) {
+    public SwitchState withInstalled(IdMap<Digest> digests) {
         return withDump(dump.withInstalled(digests));
     }
 
-    /** Takes ownership of the maps, which the caller must not modify afterwards. */
-    public SwitchState withTables(SortedMap<Integer, BuiltTable> tables, SortedMap<Integer, ServedPool> pools) {
+    public SwitchState withTables(IdMap<BuiltTable> tables, IdMap<ServedPool> pools) {
         if (tables.equals(built) && pools.equals(serving)) {
             return this;
         }

@@ -1,0 +1,100 @@
+package io.quorumlb.ovs.install;
+
+import io.quorumlb.ovs.flow.FlowSelection;
+import io.quorumlb.ovs.flow.FlowSet;
+import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.PoolFlows;
+import io.quorumlb.ovs.flow.SlotFlows;
+import io.quorumlb.ovs.openflow.FlowFilter;
+import io.quorumlb.ovs.pipeline.Cookie;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.function.IntPredicate;
+
+/**
+ * Chooses the requests of a partial flow dump. Open vSwitch indexes flows by table and by exact cookie; a request with a
+ * cookie mask makes it scan all flows.
+ */
+final class DumpSelections {
+    private static final long EXACT = -1;
+    private static final int REQUESTS_MAX = 4096;
+
+    // Rough costs, in units of scanning one flow.
+    private static final int REQUEST_COST = 150;
+    private static final int DUMPED_FLOW_COST = 50;
+
+    private DumpSelections() {}
+
+    /** Returns the cheapest selection that includes these cookies: by cookie, by pool or by block of pools. */
+    static FlowSelection covering(Set<Long> cookies, FlowSet known) {
+        long exactCost = (long) cookies.size() * (REQUEST_COST + DUMPED_FLOW_COST);
+        boolean few = cookies.size() <= REQUESTS_MAX;
+        if (few && exactCost <= known.size()) {
+            return FlowSelection.ofCookies(cookies, EXACT);
+        }
+        FlowSelection scan = scanning(cookies, known);
+        return few && exactCost <= cost(scan, cookies.size(), known) ? FlowSelection.ofCookies(cookies, EXACT) : scan;
+    }
+
+    /** Returns the cheapest selection that includes all flows of these pools. */
+    static FlowSelection ofPools(SortedSet<Integer> pools, FlowSet known) {
+        return scanning(pools.stream().map(Cookie::ofPool).toList(), known);
+    }
+
+    private static FlowSelection scanning(Collection<Long> cookies, FlowSet known) {
+        FlowSelection pools = FlowSelection.ofCookies(cookies, Cookie.POOL_MASK);
+        FlowSelection blocks = FlowSelection.ofCookies(pools.cookies(), Cookie.BLOCK_MASK);
+        return pools.cookies().size() <= REQUESTS_MAX
+                        && cost(pools, cookies.size(), known) <= cost(blocks, cookies.size(), known)
+                ? pools
+                : blocks;
+    }
+
+    private static long cost(FlowSelection scan, int written, FlowSet known) {
+        IntPredicate selected = scan.cookiePools();
+        long dumped = known.pools().stream()
+                .filter(pool -> selected.test(pool.pool()))
+                .mapToLong(PoolFlows::size)
+                .sum();
+        return (long) scan.cookies().size() * (REQUEST_COST + known.size() + written)
+                + Math.max(dumped, written) * DUMPED_FLOW_COST;
+    }
+
+    /** Returns a selection of these tables' flows. It leaves out the slot flows, whose counters are not used. */
+    static FlowSelection counters(Set<Integer> tables, FlowSet known) {
+        Set<Integer> whole = new HashSet<>(tables);
+        Set<Long> cookies = new HashSet<>();
+        if (whole.remove(SlotFlows.TABLE)) {
+            known.withoutSlots().stream()
+                    .map(InstalledFlow::flow)
+                    .filter(flow -> flow.key().table() == SlotFlows.TABLE)
+                    .forEach(flow -> cookies.add(flow.cookie()));
+        }
+        return cookies.size() <= REQUESTS_MAX
+                ? new FlowSelection(whole, cookies, EXACT)
+                : new FlowSelection(tables, Set.of(), EXACT);
+    }
+
+    /** Returns one of the blocks of pools that have flows, each in turn. */
+    static FlowSelection block(long turn, FlowSet known) {
+        List<Long> blocks = known.pools().stream()
+                .map(pool -> Cookie.ofPool(pool.pool()) & Cookie.BLOCK_MASK)
+                .distinct()
+                .toList();
+        return blocks.isEmpty()
+                ? FlowSelection.NOTHING
+                : FlowSelection.ofCookies(List.of(blocks.get(Math.floorMod(turn, blocks.size()))), Cookie.BLOCK_MASK);
+    }
+
+    /** Returns the requests for a selection. */
+    static List<FlowFilter> filters(FlowSelection selection) {
+        List<FlowFilter> filters = new ArrayList<>();
+        selection.tables().forEach(table -> filters.add(new FlowFilter(table, 0, 0)));
+        selection.cookies().forEach(cookie -> filters.add(new FlowFilter(cookie, selection.mask())));
+        return filters;
+    }
+}

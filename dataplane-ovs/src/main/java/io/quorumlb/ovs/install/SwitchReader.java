@@ -1,0 +1,217 @@
+package io.quorumlb.ovs.install;
+
+import io.quorumlb.ovs.flow.FlowDelta;
+import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.FlowMap;
+import io.quorumlb.ovs.flow.FlowSelection;
+import io.quorumlb.ovs.flow.FlowSet;
+import io.quorumlb.ovs.flow.Group;
+import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.InstalledMeter;
+import io.quorumlb.ovs.flow.SwitchPort;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.openflow.FlowFilter;
+import io.quorumlb.ovs.openflow.FlowQuery;
+import io.quorumlb.ovs.openflow.OpenFlowConnection;
+import io.quorumlb.ovs.openflow.OpenFlowException;
+import io.quorumlb.ovs.openflow.SwitchDump;
+import io.quorumlb.ovs.openflow.TableStatistics;
+import io.quorumlb.ovs.pipeline.ClientEntries;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Reads a switch over one connection. After a full dump it dumps only what can have changed: the flows that this
+ * connection has written, and the counters of the tables that have seen packets. Every flow in a result comes from a
+ * dump, never from a change that was sent.
+ *
+ * <p>An earlier dump stays valid while the flow monitor is silent, the switch's flow count agrees, and the pools that
+ * are dumped in turn show no difference. Otherwise the next read is a full dump. Not thread-safe.
+ */
+final class SwitchReader {
+    /** One in this many reads of the whole switch also dumps a block of pools, in case the monitor missed a change. */
+    static final int READS_PER_BLOCK = 15;
+
+    private static final FlowDelta NO_CHANGE = new FlowDelta(List.of(), List.of());
+    private static final SwitchSnapshot EMPTY =
+            new SwitchSnapshot(FlowMap.empty(), List.of(), new TreeMap<>(), new TreeMap<>());
+
+    private final OpenFlowConnection connection;
+    private final CookieOwner owner;
+    private final Consumer<FlowSet> onFullDump;
+
+    private SwitchSnapshot known = EMPTY;
+    private boolean valid;
+    private long foreignChanges;
+    private long reads;
+
+    /** The last change, until it has been read back. */
+    private FlowDelta unread = NO_CHANGE;
+
+    /** Whether the switch may hold client entries. */
+    private boolean learnsClients = true;
+
+    // The switch counts a lookup just before it counts the packet for the flow, so a table is dumped once more after
+    // its
+    // statistics have settled.
+    private Set<TableStatistics> lastStatistics = Set.of();
+    private Set<TableStatistics> earlierStatistics = Set.of();
+
+    /**
+     * Creates a reader that knows nothing of the switch.
+     *
+     * @param onFullDump receives our flows whenever they may differ by more than this connection's changes
+     */
+    SwitchReader(OpenFlowConnection connection, CookieOwner owner, Consumer<FlowSet> onFullDump) {
+        this.connection = connection;
+        this.owner = owner;
+        this.onFullDump = onFullDump;
+    }
+
+    /** Records a change that is about to be sent. */
+    void onChange(FlowDelta delta) {
+        valid &= unread.isEmpty();
+        unread = delta;
+        learnsClients |= delta.add().stream().anyMatch(ClientEntries::isLearning);
+    }
+
+    /** Makes the next read of the whole switch a full dump. */
+    void invalidate() {
+        valid = false;
+    }
+
+    /** Returns all flows with current counters, and the ports, groups and meters. */
+    SwitchSnapshot readAll() throws OpenFlowException {
+        if (isValid()) {
+            List<TableStatistics> tables = readChange(known.own());
+            if (isValid()) {
+                audit(tables);
+            }
+        }
+        if (!isValid()) {
+            dumpAll();
+        }
+        return known;
+    }
+
+    /** Returns the flows of some pools. Whatever the last change did not write may date from an earlier read. */
+    SwitchSnapshot read(SortedSet<Integer> pools) throws OpenFlowException {
+        FlowDelta change = unread;
+        if (isValid()) {
+            var _ = readChange(known.own().only(pools));
+        }
+        if (!isValid()) {
+            readWithPorts(DumpSelections.ofPools(pools, known.own()));
+        } else if (change.changesMeters()
+                || !change.putGroups().isEmpty()
+                || !change.deleteGroups().isEmpty()) {
+            readWithPorts(FlowSelection.NOTHING);
+        }
+        return known.only(pools);
+    }
+
+    private boolean isValid() {
+        return valid && connection.isMonitored() && connection.foreignChanges() == foreignChanges;
+    }
+
+    /**
+     * Dumps the flows that the last change wrote, and returns the statistics of the monitored tables.
+     *
+     * @param replaced the flows that the change may have replaced or deleted; any other shows up in the flow count
+     */
+    private List<TableStatistics> readChange(FlowSet replaced) throws OpenFlowException {
+        FlowSelection written = unread.isEmpty()
+                ? FlowSelection.NOTHING
+                : DumpSelections.covering(replaced.cookiesTouchedBy(unread), known.own());
+        FlowQuery query = connection.query(DumpSelections.filters(written));
+        replace(written, query.flows());
+        unread = NO_CHANGE;
+        List<TableStatistics> tables = query.tables().stream()
+                .filter(table -> table.table() != FlowKey.CLIENT_TABLE && table.table() < FlowKey.TABLE_MAX)
+                .toList();
+        valid &= tables.stream().mapToLong(TableStatistics::flows).sum()
+                == (long) known.own().size() + known.foreign().size();
+        return tables;
+    }
+
+    private void audit(List<TableStatistics> tables) throws OpenFlowException {
+        FlowSet before = known.own();
+        Set<Integer> active = tables.stream()
+                .filter(table -> !lastStatistics.contains(table) || !earlierStatistics.contains(table))
+                .map(TableStatistics::table)
+                .collect(Collectors.toSet());
+        readWithPorts(DumpSelections.counters(active, before));
+        earlierStatistics = lastStatistics;
+        lastStatistics = Set.copyOf(tables);
+        if (++reads % READS_PER_BLOCK == 0) {
+            FlowSelection block = DumpSelections.block(reads / READS_PER_BLOCK, before);
+            // A cookie mask would also select the client entries.
+            List<FlowFilter> filters = tables.stream()
+                    .flatMap(table ->
+                            block.cookies().stream().map(cookie -> new FlowFilter(table.table(), cookie, block.mask())))
+                    .toList();
+            replace(block, connection.query(filters).flows());
+        }
+        valid &= known.own().changedSince(before).isEmpty();
+    }
+
+    private void dumpAll() throws OpenFlowException {
+        valid = false;
+        foreignChanges = connection.foreignChanges();
+        // One request is cheaper than one per table, but would list every client entry.
+        SwitchDump dump = connection.read(learnsClients ? FlowFilter.WITHOUT_CLIENTS : List.of(FlowFilter.ANY));
+        replace(FlowSelection.ofCookies(List.of(0L), 0), dump.flows());
+        replacePorts(dump, connection.readMeters());
+        learnsClients = ClientEntries.areLearned(known);
+        unread = NO_CHANGE;
+        valid = true;
+        onFullDump.accept(known.own());
+    }
+
+    private void readWithPorts(FlowSelection selection) throws OpenFlowException {
+        SwitchDump dump = connection.read(DumpSelections.filters(selection));
+        replace(selection, dump.flows());
+        replacePorts(dump, connection.readMeters());
+    }
+
+    private void replace(FlowSelection selection, List<InstalledFlow> dumped) {
+        List<InstalledFlow> ours = new ArrayList<>(dumped.size());
+        List<InstalledFlow> foreign = new ArrayList<>(known.foreign());
+        foreign.removeIf(selection::contains);
+        for (InstalledFlow installed : dumped) {
+            if (installed.flow().key().table() != FlowKey.CLIENT_TABLE) {
+                (owner.owns(installed.flow().cookie()) ? ours : foreign).add(installed);
+            }
+        }
+        // The order must not depend on which tables were dumped last.
+        foreign.sort(Comparator.comparingInt(installed -> installed.flow().key().table()));
+        known = new SwitchSnapshot(
+                known.own().replace(selection, ours),
+                foreign,
+                known.ports(),
+                known.groups(),
+                known.meters(),
+                known.otherMeters());
+    }
+
+    /** Replaces the ports, groups and meters. */
+    private void replacePorts(SwitchDump dump, SortedMap<Integer, InstalledMeter> allMeters) {
+        var ports = new TreeMap<String, SwitchPort>();
+        dump.ports().forEach(port -> ports.put(port.name(), new SwitchPort(port.number(), port.name(), port.mac())));
+        var groups = new TreeMap<Integer, Group>();
+        dump.groups().stream()
+                .filter(group -> owner.ownsGroup(group.id()))
+                .forEach(group -> groups.put(group.id(), group));
+        var meters = new TreeMap<Integer, InstalledMeter>();
+        var otherMeters = new TreeMap<Integer, InstalledMeter>();
+        allMeters.forEach((id, meter) -> (owner.ownsMeter(id) ? meters : otherMeters).put(id, meter));
+        known = new SwitchSnapshot(known.own(), known.foreign(), ports, groups, meters, otherMeters);
+    }
+}
