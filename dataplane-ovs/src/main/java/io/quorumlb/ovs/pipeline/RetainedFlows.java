@@ -66,7 +66,7 @@ public record RetainedFlows(SortedSet<Integer> pools, List<ServedListener> liste
         return flows.withoutSlots().stream().map(InstalledFlow::flow).toList();
     }
 
-    private List<Flow> merge(List<Flow> desired, List<Flow> installed) {
+    List<Flow> merge(List<Flow> desired, List<Flow> installed) {
         SortedMap<FlowKey, Flow> retained = new TreeMap<>();
         SortedMap<FlowKey, Flow> choices = new TreeMap<>();
         // The intent decides which node responds for an owned VIP, even if all its listeners are retained.

@@ -111,7 +111,20 @@ public record SwitchIntent(
 
     /** Returns the pool with this ID, if it is served. */
     public Optional<ServedPool> pool(int id) {
-        return pools.stream().filter(pool -> pool.id() == id).findFirst();
+        // A node lists its pools in the order of their IDs.
+        int low = 0;
+        int high = pools.size() - 1;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (pools.get(middle).id() < id) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low == high && pools.get(low).id() == id
+                ? Optional.of(pools.get(low))
+                : pools.stream().filter(pool -> pool.id() == id).findFirst();
     }
 
     /** Returns the mode in which a listener's packets are forwarded: that of its pool, if the pool is served. */
@@ -235,7 +248,7 @@ public record SwitchIntent(
 
         /** Returns true if the pool is the listener's fallback pool. */
         public boolean fallsBackTo(int pool) {
-            return fallback.equals(Optional.of(pool));
+            return fallback.isPresent() && fallback.get() == pool;
         }
     }
 

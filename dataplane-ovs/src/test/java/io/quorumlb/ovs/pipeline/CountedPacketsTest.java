@@ -109,7 +109,7 @@ class CountedPacketsTest {
     private SortedMap<FlowCounterKey, PacketCount> news() throws DatapathException {
         SortedMap<FlowCounterKey, PacketCount> before = counters.totals();
         lab.ovs().appctl("revalidator/purge");
-        counters = counters.read(read().own(), _ -> true);
+        counters = counters.read(read(), _ -> true);
         SortedMap<FlowCounterKey, PacketCount> news = new TreeMap<>();
         counters.totals().forEach((counted, count) -> {
             PacketCount since = count.since(before.getOrDefault(counted, PacketCount.ZERO));

@@ -9,6 +9,7 @@ import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.FlowMap;
+import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.InstalledMeter;
 import io.quorumlb.ovs.flow.Match;
@@ -56,7 +57,7 @@ class FlowCountersTest {
                     Map.of(CopyFlows.METER.id(), new InstalledMeter(Optional.of(CopyFlows.METER), dropped, 0)));
             counters = counters.read(
                     new SwitchSnapshot(
-                            FlowMap.empty(), List.of(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), meters),
+                            FlowSet.EMPTY, List.of(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), meters),
                     _ -> true);
         }
         assertEquals(Map.of(new FlowCounterKey.Copies(CopyEvent.DROPPED), new PacketCount(8, 0)), counters.totals());

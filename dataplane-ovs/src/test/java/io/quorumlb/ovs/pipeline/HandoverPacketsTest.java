@@ -373,7 +373,7 @@ public class HandoverPacketsTest {
 
     private static long left(OvsDatapath node, int member) throws Exception {
         SortedMap<FlowCounterKey, PacketCount> totals =
-                FlowCounters.none().read(node.readBack().own(), _ -> true).totals();
+                FlowCounters.none().read(node.readBack(), _ -> true).totals();
         return totals.getOrDefault(new FlowCounterKey.Heard(member), PacketCount.ZERO)
                         .packets()
                 - totals.getOrDefault(new FlowCounterKey.Ended(member), PacketCount.ZERO)

@@ -249,7 +249,7 @@ public class SharedPortPacketsTest {
         for (int node : TwoNodes.BOTH) {
             try (OvsDatapath datapath =
                     lab.datapath(node, TwoNodes.intent(family, node, TwoNodes.pool(family), both(family)))) {
-                packets += FlowCounters.none().read(datapath.readBack().own(), _ -> true).totals().entrySet().stream()
+                packets += FlowCounters.none().read(datapath.readBack(), _ -> true).totals().entrySet().stream()
                         .filter(entry -> entry.getKey() instanceof FlowCounterKey.Replied(FlowCounterKey.Reply reply)
                                 && reply.vip().equals(DualStackFixture.vip(family, vip))
                                 && reply.port() == 80)

@@ -137,11 +137,7 @@ public class SourceNatPacketsTest {
     /** Returns a node's counter after the switch has collected the datapath's counts. */
     private static long counted(int node, Predicate<FlowCounterKey> keys) throws DatapathException {
         net.node(node).ovs().appctl("revalidator/purge");
-        return FlowCounters.none()
-                .read(net.node(node).datapath().readBack().own(), _ -> true)
-                .totals()
-                .entrySet()
-                .stream()
+        return FlowCounters.none().read(net.node(node).datapath().readBack(), _ -> true).totals().entrySet().stream()
                 .filter(total -> keys.test(total.getKey()))
                 .mapToLong(total -> total.getValue().packets())
                 .sum();

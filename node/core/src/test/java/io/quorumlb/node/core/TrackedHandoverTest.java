@@ -33,6 +33,7 @@ import io.quorumlb.ovs.connection.ListenerHandover;
 import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.pipeline.FlowCounterKey;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
@@ -358,7 +359,10 @@ class TrackedHandoverTest {
         assertTrue(intent.pool(WEB).orElseThrow().members().stream().anyMatch(member -> member.id() == 1));
         for (int pool : Set.of(WEB, 2)) {
             assertTrue(Set.copyOf(Pipeline.flows(intent))
-                    .containsAll(Pipeline.flows(intent, new TreeSet<>(Set.of(pool)))));
+                    .containsAll(Pipeline.flowSet(intent, new TreeSet<>(Set.of(pool)))
+                            .sorted()
+                            .mapped(InstalledFlow::flow)
+                            .values()));
         }
     }
 

@@ -34,7 +34,7 @@ final class BenchNode {
     private static final Duration WAKE_UP = Duration.ofNanos(100_000);
     private static final Duration IO = Duration.ofNanos(500_000);
     private static final Duration INSTALL = Duration.ofMillis(14);
-    private static final Duration DUMP_PER_FLOW = Duration.ofNanos(5_000);
+    private static final Duration READ_BACK = Duration.ofMillis(2);
     /** The limit of the real shell. */
     private static final int PROBES_IN_FLIGHT_MAX = 2000;
 
@@ -198,10 +198,7 @@ final class BenchNode {
     private static Duration latency(NodeEvent result) {
         return switch (result) {
             case NodeEvent.SwitchChanged _ -> INSTALL;
-            case NodeEvent.SwitchRead read ->
-                IO.plus(DUMP_PER_FLOW.multipliedBy(read.snapshot().own().size()));
-            case NodeEvent.PoolsRead read ->
-                IO.plus(DUMP_PER_FLOW.multipliedBy(read.part().own().size()));
+            case NodeEvent.SwitchRead _, NodeEvent.PoolsRead _ -> READ_BACK;
             default -> IO;
         };
     }

@@ -3,7 +3,8 @@ package io.quorumlb.node.dev;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
-import io.quorumlb.ovs.flow.FlowMap;
+import io.quorumlb.ovs.flow.FlowSelection;
+import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.install.DatapathException;
@@ -27,12 +28,18 @@ final class BenchSwitch {
     private final SortedMap<Integer, SortedMap<FlowKey, InstalledFlow>> byPool = new TreeMap<>();
     private final Map<FlowKey, SortedMap<FlowKey, InstalledFlow>> owners = new HashMap<>();
 
+    /** Like the real datapath, a read shares the unchanged pools with the previous one. */
+    private FlowSet lastRead = FlowSet.EMPTY;
+
+    private final SortedSet<Integer> written = new TreeSet<>();
+
     void install(FlowDelta delta) throws DatapathException {
         delta.delete().forEach(this::remove);
         List<Flow> added = new ArrayList<>();
         for (Flow flow : delta.add()) {
             remove(flow.key());
             int pool = Cookie.pool(flow.cookie());
+            written.add(pool);
             if (pool == 0) {
                 added.add(flow);
             } else {
@@ -51,25 +58,24 @@ final class BenchSwitch {
     }
 
     private void remove(FlowKey key) {
-        Optional.ofNullable(owners.remove(key)).ifPresent(flows -> flows.remove(key));
+        Optional.ofNullable(owners.remove(key))
+                .map(flows -> flows.remove(key))
+                .ifPresent(removed -> written.add(Cookie.pool(removed.flow().cookie())));
     }
 
     SwitchSnapshot read() throws DatapathException {
-        SortedSet<Integer> all = new TreeSet<>(byPool.keySet());
-        all.add(0);
-        return read(all);
+        SwitchSnapshot rest = shared.readBack();
+        List<InstalledFlow> own = new ArrayList<>(rest.shared().values());
+        written.add(0);
+        written.forEach(pool -> own.addAll(
+                byPool.getOrDefault(pool, Collections.emptySortedMap()).values()));
+        lastRead = lastRead.replace(
+                FlowSelection.ofCookies(written.stream().map(Cookie::ofPool).toList(), Cookie.POOL_MASK), own);
+        written.clear();
+        return new SwitchSnapshot(lastRead, List.of(), rest.ports(), rest.groups(), rest.meters(), rest.otherMeters());
     }
 
     SwitchSnapshot read(SortedSet<Integer> pools) throws DatapathException {
-        SwitchSnapshot rest = shared.readBack();
-        List<InstalledFlow> own = new ArrayList<>(pools.contains(0) ? rest.own().values() : List.of());
-        pools.forEach(pool -> own.addAll(
-                byPool.getOrDefault(pool, Collections.emptySortedMap()).values()));
-        return new SwitchSnapshot(
-                FlowMap.of(own, installed -> installed.flow().key()),
-                List.of(),
-                rest.ports(),
-                rest.groups(),
-                rest.meters());
+        return read().only(pools);
     }
 }

@@ -2,6 +2,7 @@ package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -29,12 +30,39 @@ import java.util.stream.Collectors;
 final class DeletedMembers {
     private DeletedMembers() {}
 
-    /** Returns the pools without the deleted members whose replies are indistinguishable from another member's. */
-    static List<ServedPool> withoutConflicts(ClusterState cluster, Collection<ServedPool> pools) {
-        Model model = cluster.model();
-        boolean none =
-                pools.stream().flatMap(pool -> pool.members().stream()).allMatch(member -> isConfigured(model, member));
-        return none ? List.copyOf(pools) : filtered(cluster, pools);
+    /** Returns the served pools that have a deleted member, given those before the pools in the scope changed. */
+    static SortedSet<Integer> updatePools(
+            SortedSet<Integer> before, SortedSet<Integer> scope, Model model, IdMap<ServedPool> serving) {
+        SortedSet<Integer> pools = new TreeSet<>(before);
+        pools.removeAll(scope);
+        for (int id : scope) {
+            serving.find(id)
+                    .filter(pool -> !pool.members().stream().allMatch(member -> isConfigured(model, member)))
+                    .ifPresent(_ -> pools.add(id));
+        }
+        return pools;
+    }
+
+    /**
+     * Returns the pools without the deleted members whose replies are indistinguishable from another member's.
+     *
+     * @param withDeleted the pools that have a deleted member
+     */
+    static List<ServedPool> withoutConflicts(
+            ClusterState cluster, IdMap<ServedPool> serving, SortedSet<Integer> withDeleted) {
+        IdMap<ServedPool> resolved = serving;
+        if (!withDeleted.isEmpty()) {
+            for (ServedPool pool : filtered(
+                    cluster,
+                    withDeleted.stream()
+                            .flatMap(id -> serving.find(id).stream())
+                            .toList())) {
+                resolved = resolved.with(pool.id(), pool);
+            }
+        }
+        List<ServedPool> pools = new ArrayList<>(resolved.size());
+        resolved.forEach((_, pool) -> pools.add(pool));
+        return pools;
     }
 
     private static boolean isConfigured(Model model, ServedMember member) {

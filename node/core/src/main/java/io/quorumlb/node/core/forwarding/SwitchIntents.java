@@ -18,6 +18,8 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.install.state.BuiltTable;
+import io.quorumlb.node.core.install.state.IntentParts;
+import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.network.AttachmentCheck;
 import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.state.Attachment;
@@ -105,6 +107,13 @@ public final class SwitchIntents {
         }
         step.datapath = step.datapath
                 .withTables(built, serving)
+                .withParts(step.datapath
+                        .parts()
+                        .withPoolsWithDeleted(DeletedMembers.updatePools(
+                                step.datapath.parts().poolsWithDeleted(),
+                                scope,
+                                step.log.cluster().model(),
+                                serving)))
                 .withQuarantine(step.datapath.quarantine().withUnbuilt(unbuilt));
     }
 
@@ -257,17 +266,16 @@ public final class SwitchIntents {
                 .or(() -> Optional.ofNullable(
                         ReadBack.nextHopMacs(snapshot.sharedFlows()).get(family)))
                 .ifPresent(mac -> nextHops.put(family, mac)));
-        // Includes listeners whose pool cannot be served yet: it may still forward with the flows found in the switch.
-        List<ServedListener> listeners = step.log.cluster().model().listeners().values().stream()
-                .map(listener -> served(step, listener))
-                .toList();
+        List<ServedListener> listeners = updateListeners(step);
         return Optional.of(new SwitchIntent(
                 uplink.get(),
                 nextHops,
                 segments,
                 listeners,
                 DeletedMembers.withoutConflicts(
-                        step.log.cluster(), step.datapath.serving().values()),
+                        step.log.cluster(),
+                        step.datapath.serving(),
+                        step.datapath.parts().poolsWithDeleted()),
                 new TreeSet<>(routers.values()),
                 step.log.cluster().slotFunction(),
                 step.settings.datapath(),
@@ -275,6 +283,24 @@ public final class SwitchIntents {
                 step.log.cluster().featureLevel() >= SEGMENT_CLIENTS_LEVEL,
                 VipProbePaths.desired(step, snapshot, segments),
                 ReplicationPaths.desired(step, segments)));
+    }
+
+    /** Includes listeners whose pool cannot be served yet: it may still forward with the flows found in the switch. */
+    private static List<ServedListener> updateListeners(StepContext step) {
+        Model model = step.log.cluster().model();
+        var moving = step.log.cluster().handovers().listeners();
+        // Only a listener in a handover depends on which pools are served.
+        var inputs = moving.isEmpty()
+                ? DecisionInputs.of(model.listeners(), model.pools())
+                : DecisionInputs.of(model.listeners(), model.pools(), moving, step.datapath.serving());
+        IntentParts parts = step.datapath.parts();
+        if (!inputs.isSameAs(parts.listenerInputs())) {
+            step.datapath = step.datapath.withParts(parts.withListenerInputs(inputs)
+                    .withListeners(model.listeners().values().stream()
+                            .map(listener -> served(step, listener))
+                            .toList()));
+        }
+        return step.datapath.parts().listeners();
     }
 
     /** Returns a listener as the switch must serve it. During step 1 of a change it keeps its former pool and hash. */

@@ -13,6 +13,7 @@ import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.RetainedFlows;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -97,6 +98,9 @@ final class QuarantineInstaller {
      * keep.
      */
     private static SortedSet<Integer> uninstalledPools(ClusterState cluster, SwitchIntent intent) {
+        if (intent.pools().size() == cluster.model().pools().size()) {
+            return Collections.emptySortedSet();
+        }
         SortedSet<Integer> pools = new TreeSet<>(cluster.model().pools().keySet());
         intent.pools().forEach(pool -> pools.remove(pool.id()));
         pools.removeIf(pool -> cluster.generation(pool).isEmpty());

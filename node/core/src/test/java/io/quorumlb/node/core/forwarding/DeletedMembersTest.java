@@ -2,9 +2,11 @@ package io.quorumlb.node.core.forwarding;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.maglev.HashAlgoVersion;
@@ -22,6 +24,8 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class DeletedMembersTest {
@@ -70,14 +74,14 @@ class DeletedMembersTest {
     @Test
     void whatIsConfiguredStays() {
         var pools = List.of(pool(ClusterFixture.WEB, member(1, "10.20.0.2:8080"), member(2, "10.30.0.2:8080")));
-        assertEquals(pools, DeletedMembers.withoutConflicts(log.state(), pools));
+        assertEquals(pools, withoutConflicts(log.state(), pools));
     }
 
     @Test
     void aDepartedMemberServesOnWhileNobodyHasItsReplies() {
         log.operator(new Command.DeleteMember("web", "be1"));
         var pools = List.of(pool(ClusterFixture.WEB, member(1, "10.20.0.2:8080"), member(2, "10.30.0.2:8080")));
-        assertEquals(List.of(1, 2), ids(DeletedMembers.withoutConflicts(log.state(), pools)));
+        assertEquals(List.of(1, 2), ids(withoutConflicts(log.state(), pools)));
     }
 
     @Test
@@ -90,7 +94,7 @@ class DeletedMembersTest {
         var pools = List.of(
                 pool(ClusterFixture.WEB, member(1, "10.20.0.2:8080"), member(2, "10.30.0.2:8080")),
                 pool(API, member(created, "10.20.0.2:9000")));
-        assertEquals(List.of(2, created), ids(DeletedMembers.withoutConflicts(log.state(), pools)));
+        assertEquals(List.of(2, created), ids(withoutConflicts(log.state(), pools)));
     }
 
     @Test
@@ -100,7 +104,7 @@ class DeletedMembersTest {
                 "web", "p2", new Member(0, 0, 0, "be1", MemberKey.parse("10.20.0.2:8080"), 1, AdminState.ENABLED)));
         int created = model().member(ClusterFixture.WEB, "be1").orElseThrow().id();
         var pools = List.of(pool(ClusterFixture.WEB, member(1, "10.20.0.2:8080"), member(created, "10.20.0.2:8080")));
-        assertEquals(List.of(1, created), ids(DeletedMembers.withoutConflicts(log.state(), pools)));
+        assertEquals(List.of(1, created), ids(withoutConflicts(log.state(), pools)));
     }
 
     @Test
@@ -108,13 +112,23 @@ class DeletedMembersTest {
         listener("api", "api", "10.99.0.20", Traffic.port(Protocol.TCP, 80));
         var pools = List.of(
                 pool(ClusterFixture.WEB, member(91, "10.20.0.9:8080")), pool(API, member(92, "10.20.0.9:8080")));
-        assertEquals(List.of(91), ids(DeletedMembers.withoutConflicts(log.state(), pools)));
+        assertEquals(List.of(91), ids(withoutConflicts(log.state(), pools)));
     }
 
     @Test
     void oneOfAnotherVersionOfIpHasNoPlace() {
         listener("api", "api", "2001:db8::20", new Traffic.Everything());
         var pools = List.of(pool(API, member(92, "10.20.0.9:8080")));
-        assertEquals(List.of(), ids(DeletedMembers.withoutConflicts(log.state(), pools)));
+        assertEquals(List.of(), ids(withoutConflicts(log.state(), pools)));
+    }
+
+    private static List<ServedPool> withoutConflicts(ClusterState cluster, List<ServedPool> pools) {
+        var byId = new TreeMap<Integer, ServedPool>();
+        pools.forEach(pool -> byId.put(pool.id(), pool));
+        IdMap<ServedPool> serving = IdMap.of(byId);
+        return DeletedMembers.withoutConflicts(
+                cluster,
+                serving,
+                DeletedMembers.updatePools(new TreeSet<>(), byId.navigableKeySet(), cluster.model(), serving));
     }
 }

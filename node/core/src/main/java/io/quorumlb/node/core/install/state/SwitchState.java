@@ -24,6 +24,7 @@ import java.util.SortedSet;
  * @param readAgainAt the time of an extra dump ahead of the next audit, if one is needed
  * @param built the slot tables by pool
  * @param serving the newest installable generation of each pool
+ * @param parts the reusable parts of the desired state
  * @param comparison the installed flows compared with the desired ones
  * @param repairs the repairs of external changes
  * @param outage the outage history
@@ -40,6 +41,7 @@ public record SwitchState(
         Optional<MonotonicTime> readAgainAt,
         IdMap<BuiltTable> built,
         IdMap<ServedPool> serving,
+        IntentParts parts,
         SwitchComparison comparison,
         RepairState repairs,
         SwitchOutage outage,
@@ -102,6 +104,7 @@ public record SwitchState(
                 Optional.empty(),
                 IdMap.empty(),
                 IdMap.empty(),
+                IntentParts.NONE,
                 SwitchComparison.none(),
                 RepairState.none(now),
                 SwitchOutage.none(),

@@ -1,0 +1,28 @@
+package io.quorumlb.node.core.install.state;
+
+import io.quorumlb.node.core.memo.DecisionInputs;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The parts of the desired switch state that outlast a change of one pool.
+ *
+ * @param poolsWithDeleted the served pools that have a member which is no longer configured
+ * @param listeners the served listeners
+ * @param listenerInputs the inputs from which the listeners were derived
+ */
+@RecordBuilder
+public record IntentParts(
+        SortedSet<Integer> poolsWithDeleted, List<ServedListener> listeners, DecisionInputs listenerInputs)
+        implements IntentPartsBuilder.With {
+    static final IntentParts NONE = new IntentParts(new TreeSet<>(), List.of(), DecisionInputs.NOTHING);
+
+    public IntentParts {
+        poolsWithDeleted = Collections.unmodifiableSortedSet(poolsWithDeleted);
+        listeners = List.copyOf(listeners);
+    }
+}
