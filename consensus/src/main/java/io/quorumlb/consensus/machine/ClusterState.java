@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.machine;
 
 import io.quorumlb.consensus.model.GatewayId;
+import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
@@ -75,6 +76,9 @@ public record ClusterState(
         implements ClusterStateBuilder.With {
     /** The number of generations retained per pool. */
     public static final int HISTORY_MAX = 64;
+
+    private static final IdFilter<List<PoolGeneration>> IN_RELEASED_HANDOVER = new IdFilter<>(
+            generations -> !generations.isEmpty() && generations.getLast().handoverFrom() > 0);
 
     /** The last ID assigned for each kind of object. */
     public record LastIds(int segment, int pool, int member, int listener, int loadBalancer) {
@@ -310,6 +314,11 @@ public record ClusterState(
     /** Returns true if a handover of either kind is running in the pool. */
     public boolean isInHandover(int poolId) {
         return handovers.pools().containsKey(poolId) || isInReleasedHandover(poolId);
+    }
+
+    /** Returns the IDs of the pools in which a handover of the released flows is running. */
+    public List<Integer> poolsInReleasedHandover() {
+        return IN_RELEASED_HANDOVER.ids(history);
     }
 
     private boolean isInReleasedHandover(int poolId) {

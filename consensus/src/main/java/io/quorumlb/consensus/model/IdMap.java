@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the value type; IDs are 0 or greater
  */
 public final class IdMap<V> extends AbstractMap<Integer, V> implements SortedMap<Integer, V> {
-    private static final int BITS = 5;
+    static final int BITS = 5;
     private static final int MASK = (1 << BITS) - 1;
     private static final IdMap<?> EMPTY = new IdMap<>(IdPage.NONE, 0, 0);
 
-    private final IdPage root;
+    final IdPage root;
     /** The number of ID bits that the levels below the root consume. */
-    private final int shift;
+    final int shift;
 
     private final int size;
 
@@ -151,6 +151,9 @@ public final class IdMap<V> extends AbstractMap<Integer, V> implements SortedMap
 
     /** Returns the IDs that were added, removed or changed since the given map. */
     public SortedSet<Integer> changedSince(IdMap<V> before) {
+        if (isSame(root, before.root)) {
+            return Collections.emptySortedSet();
+        }
         SortedSet<Integer> changed = new TreeSet<>();
         int level = Math.max(shift, before.shift);
         differences(before.lifted(level), lifted(level), level, 0, changed::add);

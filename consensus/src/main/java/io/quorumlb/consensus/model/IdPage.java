@@ -13,6 +13,12 @@ final class IdPage {
     /** The occupied slots, in order. */
     final Object[] slots;
 
+    /** The results of summaries over this page. A result that racing threads lose is computed again. */
+    volatile @Nullable Aggregate aggregates;
+
+    record Aggregate(
+            IdSummary<?, ?> summary, Object value, @Nullable Aggregate next) {}
+
     IdPage(int present, Object[] slots) {
         this.present = present;
         this.slots = slots;

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -205,12 +206,25 @@ public final class Model {
 
     /** Returns a pool's members in ID order, excluding retired ones. */
     public List<Member> presentMembersOf(int poolId) {
-        return membersOf(poolId).stream().filter(member -> !member.retired()).toList();
+        List<Member> all = membersOf(poolId);
+        for (Member member : all) {
+            if (member.retired()) {
+                return all.stream().filter(other -> !other.retired()).toList();
+            }
+        }
+        return all;
     }
 
     /** Returns a pool's members in ID order, including retired ones. The pool's table is built from these. */
     public List<Member> membersOf(int poolId) {
         return membersByPool.getOrDefault(poolId, List.of());
+    }
+
+    /** Returns the IDs of the pools of some members. Unknown members are ignored. */
+    public SortedSet<Integer> poolsOf(Collection<Integer> memberIds) {
+        SortedSet<Integer> ids = new TreeSet<>();
+        memberIds.forEach(id -> members.find(id).ifPresent(member -> ids.add(member.poolId())));
+        return ids;
     }
 
     /** Returns the listeners that a pool serves, in ID order. */

@@ -57,8 +57,8 @@ enum StepPhase {
             new Task("probe scheduling", ProbeScheduler::tick)),
 
     /**
-     * Decides whether this node is fit to serve and to lead. It precedes {@link #PROPOSE} for two reasons: the leader
-     * can grant its own request to leave service at once, and step-down shares the scan timer that planning resets.
+     * Decides whether this node is fit to serve and to lead. It precedes {@link #PROPOSE}, so that the leader can
+     * grant its own request to leave service at once.
      */
     ASSESS(new Task("readiness check", ServiceReadiness::tick), new Task("leader step-down", LeaderStepDown::tick)),
 
@@ -86,13 +86,15 @@ enum StepPhase {
 
     /**
      * Brings the switch to the committed state. The fingerprint comes first, because no flow is installed until it is
-     * accepted. The check of the connection table decides whether the first flows of an empty switch may guess.
+     * accepted. The check of the connection table decides whether the first flows of an empty switch may guess. A planned
+     * change that waited only for this switch is proposed last.
      */
     PROGRAM(
             new Task("hash fingerprint", HashFingerprint::tick),
             new Task("connection table", TableCompleteness::tick),
             new Task("flow installation", FlowReconciler::tick),
-            new Task("handover watch", HandoverWatch::tick)),
+            new Task("handover watch", HandoverWatch::tick),
+            new Task("prepared changes", GenerationProposer::afterInstall)),
 
     /**
      * Attracts or diverts traffic. It follows {@link #PROGRAM}, because a node advertises gateways and routes only for

@@ -92,6 +92,9 @@ public final class NodeDriver {
 
     private static final Duration LOOK_TIMEOUT = Duration.ofMillis(300);
 
+    /** With more pools, a full computation after each step would dominate tests and benchmarks. */
+    private static final int CHECKED_POOLS_MAX = 30;
+
     private final FakeLog log;
     private final List<NodeEvent> inbox = new ArrayList<>();
     private List<NodeEvent> events = List.of();
@@ -173,10 +176,18 @@ public final class NodeDriver {
     }
 
     public void finish(Step step, MonotonicTime now) {
+        boolean heartbeat =
+                !state.gossip().nextHeartbeat().equals(step.state().gossip().nextHeartbeat());
         state = step.state();
         // Containment must not hide an exception from a test.
         if (!expectsDefects && !state.defectsInEffect().isEmpty()) {
             throw new AssertionError(self + " contained " + state.defectsInEffect());
+        }
+        if (!expectsDefects && state.cluster().model().pools().size() <= CHECKED_POOLS_MAX) {
+            IncrementalChecks.checkReports(state);
+            if (heartbeat) {
+                IncrementalChecks.checkPlans(state);
+            }
         }
         step.effects().forEach(effect -> {
             effects.add(new Timed(now, effect));

@@ -9,17 +9,14 @@ import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
-import io.quorumlb.node.core.leader.state.PlanningBasis;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.state.NodeEffect;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Incremental planning on a leader with more members than a full scan covers. */
+/** Incremental planning on a leader with more members than one scan covers. */
 @Tag("slow")
 class PlanningScopeTest {
     private static final int POOLS = 22;
@@ -55,19 +52,41 @@ class PlanningScopeTest {
         return cluster;
     }
 
-    private PlanningBasis lastLook() {
-        return leader.state().planning().basis().orElseThrow();
+    @Test
+    void eachPoolOfALargeApplyGetsOneGeneration() {
+        long single = cluster.log.state().history().values().stream()
+                .filter(generations -> generations.getFirst().eligible().size() == MEMBERS)
+                .count();
+        // The last 200 members do not wait.
+        assertTrue(single >= POOLS - 4, single + " pools began with all members");
     }
 
     @Test
-    void aProbeThatFindsTheSameAgainIsNoNews() {
-        SortedSet<Integer> turns = new TreeSet<>();
-        for (int ticks = 0; ticks < 200; ticks++) {
+    void aRepeatedProbeResultCausesNoScan() {
+        int scans = 0;
+        for (int ticks = 0; ticks < 50; ticks++) {
+            var before = leader.state().planning().due().byId();
             cluster.run(TICK);
-            assertTrue(lastLook().members() <= 3 * MEMBERS, () -> lastLook().members() + " members looked at");
-            turns.add(lastLook().cursor());
+            scans += leader.state().planning().due().byId().changedSince(before).size();
         }
-        assertTrue(turns.size() >= POOLS / 2, () -> "all pools have their turn within 4 s: " + turns);
+        assertTrue(scans <= POOLS + 1, scans + " scans in one probe interval");
+    }
+
+    @Test
+    void aLoneWriteIsPlannedAtOnceAndOverlappingWritesTogether() {
+        assertEquals(1, drainAndCountProposals("p0"));
+        cluster.run(TICK);
+        assertEquals(0, drainAndCountProposals("p1"));
+        assertEquals(0, drainAndCountProposals("p2"));
+        cluster.until(() -> !leader.said("generation proposed").isEmpty(), Duration.ofMillis(100));
+        assertEquals(2, leader.said("generation proposed").size());
+    }
+
+    private int drainAndCountProposals(String pool) {
+        cluster.forget();
+        cluster.log.operator(Command.setMemberAdmin(pool, "m0", AdminState.DRAINED));
+        cluster.run(TICK);
+        return leader.said("generation proposed").size();
     }
 
     @Test

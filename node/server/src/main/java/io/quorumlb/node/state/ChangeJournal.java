@@ -130,12 +130,13 @@ public final class ChangeJournal {
                 left = appended.awaitNanos(left);
             }
             List<Entry> found = new ArrayList<>();
-            for (Entry entry : entries) {
-                if (entry.index() > after) {
-                    found.add(entry);
+            for (Entry entry : entries.reversed()) {
+                if (entry.index() <= after) {
+                    break;
                 }
+                found.add(entry);
             }
-            return new Page(found, Math.max(index, after), last.revision(), after >= since, since);
+            return new Page(found.reversed(), Math.max(index, after), last.revision(), after >= since, since);
         } finally {
             lock.unlock();
         }

@@ -127,15 +127,15 @@ final class PackageTable {
         pure("ovs.pipeline", "ovs.connection", "ovs.flow", "ovs.hash", "maglev", "net")
                 .with("java.util.regex");
         coreData("time");
-        coreData("memo");
+        coreData("memo", "time");
         coreData("report.state");
-        coreData("health.state", "time");
+        coreData("health.state", "memo", "time");
         coreData("raft.state", "report.state", "time");
         coreData("gateway.state", "report.state", "memo", "time");
         coreData("forwarding.state", "report.state", "memo", "time");
-        coreData("gossip.state", "health.state", "report.state", "time");
+        coreData("gossip.state", "health.state", "install.state", "report.state", "time");
         coreData("network.state", "forwarding.state", "memo", "time");
-        coreData("leader.state", "gossip.state", "health.state", "time");
+        coreData("leader.state", "gossip.state", "health.state", "install.state", "memo", "time");
         coreData("install.state", "network.state", "report.state", "memo", "time");
         coreData("state", CORE_DATA);
         coreLogic("network");

@@ -40,9 +40,8 @@ public final class DigestAgreement {
                     ? localDigest(state, generation)
                     : Optional.ofNullable(state.gossip().peers().get(node)).stream()
                             .flatMap(held -> held.report().stream())
-                            .flatMap(report -> report.pools().stream())
-                            .filter(pool -> pool.poolId() == generation.poolId()
-                                    && pool.generation() == generation.number()
+                            .flatMap(report -> report.poolsById().find(generation.poolId()).stream())
+                            .filter(pool -> pool.generation() == generation.number()
                                     && pool.expected().equals(Optional.of(generation.expected())))
                             .findFirst()
                             .flatMap(PoolReport::built);
@@ -108,11 +107,10 @@ public final class DigestAgreement {
 
     /** Returns true if every node built the committed digests. This is the common case and needs no vote. */
     public static boolean allAgree(NodeState state) {
-        return state.datapath().built().values().stream().allMatch(BuiltTable::asExpected)
+        return !BuiltTable.MISMATCHED.anyIn(state.datapath().built())
                 && state.gossip().peers().values().stream()
                         .flatMap(held -> held.report().stream())
-                        .flatMap(report -> report.pools().stream())
-                        .allMatch(pool -> pool.built().isEmpty() || pool.built().equals(pool.expected()));
+                        .noneMatch(report -> PoolReport.MISMATCHED.anyIn(report.poolsById()));
     }
 
     private static Optional<Outvoted> outvoted(NodeState state, Pool pool, PoolGeneration generation) {

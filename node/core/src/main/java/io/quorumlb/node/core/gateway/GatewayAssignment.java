@@ -8,6 +8,7 @@ import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.gateway.state.NodeStability;
+import io.quorumlb.node.core.memo.CheckTimer;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
@@ -58,10 +59,15 @@ public final class GatewayAssignment {
     }
 
     public static void tick(StepContext step) {
-        if (!step.now.reached(step.gateways.nextCheck())) {
+        if (!step.gateways.nextCheck().requested()
+                && (step.needsChecks() || step.gateways.proposed().isPresent() || NodeRatings.dependOnTime(step))) {
+            step.gateways =
+                    step.gateways.withNextCheck(step.gateways.nextCheck().request());
+        }
+        if (!step.gateways.nextCheck().isDue(step.now)) {
             return;
         }
-        NodeRatings.update(step, step.now.plus(PERIOD));
+        NodeRatings.update(step, new CheckTimer(step.now.plus(PERIOD), false));
         boolean settled = step.gateways
                 .proposed()
                 .filter(command -> command.moved().equals(step.log.cluster().movedGateways())

@@ -1,11 +1,15 @@
 package io.quorumlb.node.core.gateway;
 
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.gateway.state.NodeStability;
 import io.quorumlb.node.core.gateway.state.PeerPathState;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.memo.CheckTimer;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.node.core.state.Hubs;
 import io.quorumlb.node.core.state.StepContext;
@@ -45,10 +49,31 @@ public final class NodeRatings {
     /** Two heartbeats. One late heartbeat on a busy host must not skew the spread of the VIPs. */
     private static final Duration HEARD_LIMIT = Duration.ofSeconds(1);
 
+    private static final IdFilter<PoolReport> NOT_FORWARDING =
+            new IdFilter<>(pool -> pool.state() != InstallState.CONVERGED && pool.state() != InstallState.INSTALLING);
+
     private NodeRatings() {}
 
+    /** Returns true if a rating may change with time alone: a node is silent, or a grace period or failback is pending. */
+    public static boolean dependOnTime(StepContext step) {
+        ClusterState cluster = step.log.cluster();
+        boolean failedOver = !cluster.movedGateways().isEmpty()
+                || !cluster.handovers().failedNodes().isEmpty();
+        for (NodeStability node : step.gateways.stability().values()) {
+            if (node.switchDownSince().isPresent()
+                    || node.fillingSince().isPresent()
+                    || (failedOver
+                            && node.steadySince()
+                                    .filter(since -> !step.now.reached(since.plus(FAILBACK_DELAY)))
+                                    .isPresent())) {
+                return true;
+            }
+        }
+        return !step.gateways.paths().isEmpty();
+    }
+
     /** Updates the stability of every node. */
-    static void update(StepContext step, MonotonicTime nextCheck) {
+    static void update(StepContext step, CheckTimer nextCheck) {
         SortedMap<NodeId, NodeStability> stability = new TreeMap<>();
         for (NodeId node : step.settings.nodes()) {
             NodeStability before = step.gateways.stability().getOrDefault(node, NodeStability.NONE);
@@ -223,8 +248,6 @@ public final class NodeRatings {
     private static boolean forwards(NodeReport report) {
         return report.datapath().connected()
                 && report.wantsOut().isEmpty()
-                && report.pools().stream()
-                        .allMatch(pool ->
-                                pool.state() == InstallState.CONVERGED || pool.state() == InstallState.INSTALLING);
+                && !NOT_FORWARDING.anyIn(report.poolsById());
     }
 }

@@ -1,6 +1,8 @@
 package io.quorumlb.node.core.gossip;
 
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.model.IdMap;
+import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
@@ -15,7 +17,9 @@ import io.quorumlb.node.core.gossip.state.ReceivedHeartbeat;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
 import io.quorumlb.node.core.gossip.state.UnknownBytes;
 import io.quorumlb.node.core.gossip.state.VersionedRecord;
+import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.report.Observations;
+import io.quorumlb.node.core.report.PoolReports;
 import io.quorumlb.node.core.report.ReportBuilder;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.PoolReport;
@@ -100,7 +104,7 @@ final class RecordPublisher {
     private OwnRecord next(SortedSet<Duration> stale) {
         NodeReport report = ReportBuilder.report(state, now);
         put(EntryKey.node(), new EntryContent.OfNode(report.withoutPoolsAndAges()));
-        pools(report.pools());
+        pools(report.poolsById());
         SortedMap<Duration, Duration> bounds = changedMembers();
         if (!stale.isEmpty()) {
             bounds.keySet().removeAll(stale);
@@ -132,6 +136,7 @@ final class RecordPublisher {
                 content,
                 heartbeat.sequence(),
                 state.probes(),
+                Optional.of(PoolReports.inputs(state, now)),
                 stale.isEmpty() ? last.pools() : state.cluster().model().pools(),
                 stale.isEmpty() ? boundsAtLastScan(bounds) : bounds,
                 stale.isEmpty() ? last.boundsAt() : now,
@@ -153,16 +158,10 @@ final class RecordPublisher {
         return scanned;
     }
 
-    private void pools(List<PoolReport> reports) {
-        SortedSet<Integer> present = new TreeSet<>();
-        for (PoolReport report : reports) {
-            present.add(report.poolId());
-            put(EntryKey.pool(report.poolId()), new EntryContent.OfPool(report));
-        }
-        for (RecordEntry entry : last.content().entries().ofKind(EntryKey.POOL)) {
-            if (!present.contains(entry.key().id())) {
-                put(entry.key(), new EntryContent.Tombstone());
-            }
+    private void pools(IdMap<PoolReport> reports) {
+        for (int id : reports.changedSince(last.content().entries().pools())) {
+            PoolReport report = reports.get(id);
+            put(EntryKey.pool(id), report == null ? new EntryContent.Tombstone() : new EntryContent.OfPool(report));
         }
     }
 
@@ -199,11 +198,30 @@ final class RecordPublisher {
         Model model = state.cluster().model();
         for (Pool pool : model.pools().values()) {
             if (intervals.contains(pool.monitor().interval())) {
-                model.membersOf(pool.id()).forEach(member -> member(member.id(), bounds));
-                state.probeSchedule().deletedOf(pool.id()).forEach(member -> member(member.id(), bounds));
+                rescan(pool.monitor().interval(), state.probeSchedule().probedOf(model, pool.id()), bounds);
             }
         }
         return bounds;
+    }
+
+    /** Takes only the age of an observation that stays published, because changed probes were handled before. */
+    private void rescan(Duration interval, List<Member> members, SortedMap<Duration, Duration> bounds) {
+        long limit = maxPublishedAge(interval).toNanos();
+        long oldest = -1;
+        for (Member member : members) {
+            MemberProbe probe = state.probes().get(member.id());
+            long age = probe == null || probe.slow() || probe.lastResult().isEmpty()
+                    ? Long.MAX_VALUE
+                    : now.nanos() - probe.lastResult().get().nanos();
+            if (age <= limit && last.content().entries().hasObservation(member.id(), interval)) {
+                oldest = Math.max(oldest, age);
+            } else {
+                member(member.id(), bounds);
+            }
+        }
+        if (oldest >= 0) {
+            bounds.merge(interval, Duration.ofNanos(oldest), RecordPublisher::max);
+        }
     }
 
     private void member(int id, SortedMap<Duration, Duration> bounds) {

@@ -2,6 +2,7 @@ package io.quorumlb.node.core.health;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.monitor.HealthMonitor;
@@ -10,16 +11,20 @@ import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.node.core.health.state.BlindObserver;
+import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Detects blind observers: nodes that see every member of a pool down while a majority of the voters sees them up. A
@@ -128,36 +133,33 @@ final class BlindObservers {
     /** Returns, by pool, the nodes that see some members down and none up. The result is almost always empty. */
     private static SortedMap<Integer, SortedSet<NodeId>> candidates(NodeState state) {
         SortedMap<Integer, SortedSet<NodeId>> candidates = new TreeMap<>();
-        boolean seesDown = state.probes().values().stream()
-                .anyMatch(probe -> probe.health().filter(Health.DOWN::equals).isPresent());
-        if (seesDown) {
-            candidate(state, state.settings().self(), new Observations(state, state.steppedAt()).own(), candidates);
-        }
-        state.gossip().peers().forEach((node, held) -> {
-            if (held.seesDown()) {
-                candidate(state, node, held.observationsAtHeartbeat(), candidates);
-            }
-        });
+        var observations = new Observations(state, state.steppedAt());
+        candidate(state, state.settings().self(), MemberProbe.DOWN.ids(state.probes()), observations::own, candidates);
+        state.gossip()
+                .peers()
+                .forEach((node, held) -> candidate(
+                        state,
+                        node,
+                        held.content().entries().down(),
+                        id -> held.observation(id, state.steppedAt()),
+                        candidates));
         return candidates;
     }
 
     private static void candidate(
             NodeState state,
             NodeId node,
-            List<Observation> observations,
+            Collection<Integer> down,
+            Function<Integer, Optional<Observation>> observation,
             SortedMap<Integer, SortedSet<NodeId>> candidates) {
-        SortedMap<Integer, Member> members = state.cluster().model().members();
-        SortedSet<Integer> seenDown = new TreeSet<>();
-        SortedSet<Integer> seenUp = new TreeSet<>();
-        for (Observation seen : observations) {
-            Member member = members.get(seen.memberId());
-            if (member != null) {
-                (seen.health() == Health.DOWN ? seenDown : seenUp).add(member.poolId());
+        Model model = state.cluster().model();
+        for (int pool : model.poolsOf(down)) {
+            if (model.membersOf(pool).stream()
+                    .flatMap(member -> observation.apply(member.id()).stream())
+                    .allMatch(seen -> seen.health() == Health.DOWN)) {
+                candidates.computeIfAbsent(pool, _ -> new TreeSet<>()).add(node);
             }
         }
-        seenDown.removeAll(seenUp);
-        seenDown.forEach(
-                pool -> candidates.computeIfAbsent(pool, _ -> new TreeSet<>()).add(node));
     }
 
     private static boolean seesDown(NodeId node, List<Observation> observations, HealthMonitor monitor) {

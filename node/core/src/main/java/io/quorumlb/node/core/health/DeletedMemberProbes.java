@@ -18,7 +18,7 @@ final class DeletedMemberProbes {
     static IdMap<Member> members(StepContext step) {
         IdMap<Member> members = IdMap.empty();
         if (step.log.cluster().featureLevel() >= RetentionRules.LEVEL) {
-            for (BuiltTable table : step.datapath.built().values()) {
+            for (BuiltTable table : BuiltTable.WITH_DELETED.values(step.datapath.built())) {
                 for (TableMember deleted : table.deleted().values()) {
                     Optional<Member> member = member(step, table.generation().poolId(), deleted);
                     members = member.isPresent() ? members.with(deleted.id(), member.get()) : members;

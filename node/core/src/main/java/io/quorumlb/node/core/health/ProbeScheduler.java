@@ -15,6 +15,7 @@ import io.quorumlb.node.core.health.state.ProbeQueue;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeSchedule;
 import io.quorumlb.node.core.health.state.ProbeTarget;
+import io.quorumlb.node.core.memo.Deadlines;
 import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -28,13 +29,16 @@ import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.Port;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Schedules health probes of the members, sent from this node's local addresses. */
 public final class ProbeScheduler {
-    /** A pool without members is rescheduled as soon as it gains one. */
-    private static final Duration IDLE = Duration.ofHours(1);
+    /** The polling period for a member that is suspected, or to which the switch has no path yet. */
+    private static final Duration RETRY = Duration.ofMillis(20);
 
     private ProbeScheduler() {}
 
@@ -155,42 +159,33 @@ public final class ProbeScheduler {
         IdMap<Member> deleted = DeletedMemberProbes.members(step);
         IdMap<Member> deletedBefore = step.probeSchedule.deleted();
         removeDeletedMembers(step, model, deleted);
-        SortedSet<Integer> due = poolsDue(step);
-        deleted.changedSince(deletedBefore)
-                .forEach(id -> deleted.find(id).map(Member::poolId).ifPresent(due::add));
+        SortedSet<Integer> due = membersDue(step);
+        due.addAll(deleted.changedSince(deletedBefore));
         step.probeSchedule = step.probeSchedule.withDeleted(deleted);
-        IdMap<MonotonicTime> deadlines = step.probeSchedule.deadlines();
-        for (int id : due) {
-            Pool pool = model.pools().get(id);
-            deadlines = pool == null ? deadlines.without(id) : deadlines.with(id, tick(step, pool));
+        var admission = new ProbeAdmission(step);
+        SortedMap<Integer, ProbeSample> samples = new TreeMap<>();
+        Deadlines deadlines = step.probeSchedule.deadlines();
+        for (OptionalInt id = admission.poll(); id.isPresent(); id = admission.poll()) {
+            deadlines = schedule(step, id.getAsInt(), deadlines, samples, admission);
         }
-        step.probeSchedule = new ProbeSchedule(model, step.probes, deadlines, deleted);
+        for (int id : due) {
+            deadlines = schedule(step, id, deadlines, samples, admission);
+        }
+        step.probeSchedule = new ProbeSchedule(model, step.probes, deadlines, admission.backlog(), deleted);
     }
 
-    /** Returns the pools whose probes need scheduling now. */
-    private static SortedSet<Integer> poolsDue(StepContext step) {
+    /** Returns the members whose probes need scheduling now. */
+    private static SortedSet<Integer> membersDue(StepContext step) {
         Model before = step.probeSchedule.model();
         Model now = step.log.cluster().model();
-        SortedSet<Integer> due = new TreeSet<>(now.pools().changedSince(before.pools()));
-        if (!now.segments().changedSince(before.segments()).isEmpty()) {
-            due.addAll(now.pools().keySet());
+        SortedSet<Integer> due = new TreeSet<>(now.members().changedSince(before.members()));
+        for (int pool : now.pools().changedSince(before.pools())) {
+            step.probeSchedule.probedOf(now, pool).forEach(member -> due.add(member.id()));
         }
-        for (int id : now.members().changedSince(before.members())) {
-            add(step, before, id, due);
-            add(step, now, id, due);
-        }
-        step.probes.changedSince(step.probeSchedule.probes()).forEach(id -> add(step, now, id, due));
-        step.suspicions.byMember().keySet().forEach(id -> add(step, now, id, due));
-        step.probeSchedule.deadlines().forEach((pool, deadline) -> {
-            if (step.now.reached(deadline)) {
-                due.add(pool);
-            }
-        });
+        due.addAll(step.probes.changedSince(step.probeSchedule.probes()));
+        due.addAll(step.suspicions.byMember().keySet());
+        due.addAll(step.probeSchedule.deadlines().due(step.now));
         return due;
-    }
-
-    private static void add(StepContext step, Model model, int memberId, SortedSet<Integer> pools) {
-        step.probeSchedule.member(model, memberId).map(Member::poolId).ifPresent(pools::add);
     }
 
     private static void removeDeletedMembers(StepContext step, Model model, IdMap<Member> probed) {
@@ -205,21 +200,45 @@ public final class ProbeScheduler {
         }
     }
 
-    /** Schedules the probes of all members of a pool, and returns the next deadline. */
-    private static MonotonicTime tick(StepContext step, Pool pool) {
-        MonotonicTime deadline = step.now.plus(IDLE);
-        var sample = new ProbeSample(step, pool);
-        for (Member member : step.probeSchedule.probedOf(step.log.cluster().model(), pool.id())) {
-            tick(step, member, pool.monitor(), sample);
-            MemberProbe probe = step.probes.get(member.id());
-            // A member has no probe state until there is a source address, so every step retries.
-            MonotonicTime next = probe == null ? step.now : ProbeSchedule.deadline(probe, pool, step.now);
-            deadline = deadline.reached(next) ? next : deadline;
+    /** Starts a member's probe if one is due, and returns the deadlines with the member's next one. */
+    private static Deadlines schedule(
+            StepContext step,
+            int id,
+            Deadlines deadlines,
+            SortedMap<Integer, ProbeSample> samples,
+            ProbeAdmission admission) {
+        Model model = step.log.cluster().model();
+        Member member = step.probeSchedule.probed(model, id).orElse(null);
+        Pool pool = member == null ? null : model.pools().get(member.poolId());
+        if (member == null || pool == null) {
+            return deadlines.without(id);
         }
-        return deadline;
+        tick(
+                step,
+                member,
+                pool.monitor(),
+                samples.computeIfAbsent(pool.id(), _ -> new ProbeSample(step, pool)),
+                admission);
+        Optional<MemberProbe> probe = step.probes.find(id);
+        Optional<MonotonicTime> settles = probe.flatMap(known -> known.queue().firstSettlesAt(pool.monitor()));
+        if (admission.isWaiting(id)) {
+            return settles.map(time -> deadlines.with(id, time)).orElseGet(() -> deadlines.without(id));
+        }
+        return deadlines.with(
+                id, probe.map(known -> deadline(step, known, settles)).orElse(step.now.plus(RETRY)));
     }
 
-    private static void tick(StepContext step, Member member, HealthMonitor monitor, ProbeSample sample) {
+    private static MonotonicTime deadline(StepContext step, MemberProbe probe, Optional<MonotonicTime> settles) {
+        MonotonicTime retry = step.now.plus(RETRY);
+        // The schedule of a suspected member also depends on other nodes and on rate limits.
+        MonotonicTime next = probe.failing() || probe.recheck().granted() > 0
+                ? Deadlines.earlier(retry, probe.recheck().next())
+                : settles.orElse(probe.next());
+        return step.now.reached(next) ? retry : next;
+    }
+
+    private static void tick(
+            StepContext step, Member member, HealthMonitor monitor, ProbeSample sample, ProbeAdmission admission) {
         MemberProbe known = step.probes.get(member.id());
         MemberProbe probe =
                 known == null ? MemberProbe.first(step.now) : countResults(step, member.id(), known, monitor);
@@ -237,7 +256,7 @@ public final class ProbeScheduler {
                 && spaced
                 && probe.queue().pending().size() < inFlightMax
                 && probe.recheck().allowance().permits(step.now, monitor.interval(), monitor.fall())) {
-            recheck(step, member, monitor, probe);
+            recheck(step, member, monitor, probe, admission);
             return;
         }
         if (normal && probe.slow() != sample.isSlow(member, probe)) {
@@ -248,7 +267,7 @@ public final class ProbeScheduler {
             return;
         }
         Optional<ProbeRoute> route = normal ? route(step, member) : Optional.empty();
-        if (route.isPresent()) {
+        if (route.isPresent() && admission.admit(member.id())) {
             MemberProbe started = probe.started(step.now, next(step, member, monitor), monitor);
             start(step, member, monitor, route.get(), started);
         } else if (known != null && !probe.equals(known)) {
@@ -257,9 +276,10 @@ public final class ProbeScheduler {
     }
 
     /** Starts an extra probe, unless the node-wide budget for extra probes is exhausted. */
-    private static void recheck(StepContext step, Member member, HealthMonitor monitor, MemberProbe probe) {
+    private static void recheck(
+            StepContext step, Member member, HealthMonitor monitor, MemberProbe probe, ProbeAdmission admission) {
         Optional<ProbeRoute> route = route(step, member);
-        if (route.isEmpty()) {
+        if (route.isEmpty() || (step.rechecks.permits(step.now) && !admission.admit(member.id()))) {
             step.putProbe(member.id(), probe);
         } else if (step.rechecks.permits(step.now)) {
             step.rechecks = step.rechecks.spend(step.now);

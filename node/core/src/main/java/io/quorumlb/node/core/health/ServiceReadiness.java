@@ -1,6 +1,8 @@
 package io.quorumlb.node.core.health;
 
+import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.monitor.HealthMonitor;
@@ -15,9 +17,10 @@ import io.quorumlb.node.core.forwarding.DigestAgreement;
 import io.quorumlb.node.core.forwarding.VipObstacles;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.install.HashFingerprint;
+import io.quorumlb.node.core.install.state.BuiltTable;
 import io.quorumlb.node.core.network.state.NeighbourKey;
 import io.quorumlb.node.core.report.Observations;
-import io.quorumlb.node.core.report.ReportBuilder;
+import io.quorumlb.node.core.report.PoolReportBuilder;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
@@ -29,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Decides whether this node is fit to receive traffic, which requires it to forward as committed. The node only
@@ -39,17 +43,26 @@ import java.util.SortedSet;
  */
 public final class ServiceReadiness {
     private static final Duration PERIOD = Duration.ofMillis(200);
-    /** A check scans all members, so large clusters run it less often. The period stays far below the grace period. */
+    /** A check may scan all members, so large clusters run it less often. The period stays far below the grace period. */
     private static final Duration PERIOD_PER_THOUSAND_MEMBERS = Duration.ofMillis(100);
 
     private static final Duration GRACE_MIN = Duration.ofSeconds(3);
     private static final int GRACE_INTERVALS = 2;
     private static final int SHOWN_MAX = 3;
 
+    private static final IdFilter<PoolReport> UNRESOLVED =
+            new IdFilter<>(pool -> pool.state() == InstallState.WAITING_NEIGHBOUR);
+
     private ServiceReadiness() {}
 
     public static void tick(StepContext step) {
-        if (!step.now.reached(step.service.nextCheck())) {
+        boolean timing = step.service.faultySince().isPresent()
+                || !step.service.wantsOut().isEmpty();
+        // Without a running timer, a check that is skipped here follows with the next heartbeat.
+        if (timing
+                ? !step.now.reached(step.service.nextCheck())
+                : !step.needsChecks()
+                        || step.service.nextCheck().since(step.now).isPositive()) {
             return;
         }
         int thousands = step.log.cluster().model().members().size() / 1000;
@@ -81,7 +94,7 @@ public final class ServiceReadiness {
             }
             return;
         }
-        Optional<MonotonicTime> good = seesAllEligibleUp(step)
+        Optional<MonotonicTime> good = !step.service.wantsOut().isEmpty() && seesAllEligibleUp(step)
                 ? step.service.healthySince().or(() -> Optional.of(step.now))
                 : Optional.empty();
         step.service = step.service.since(Optional.empty(), good);
@@ -135,7 +148,7 @@ public final class ServiceReadiness {
         if (allRoutersSilent(step)) {
             return Optional.of("no router responds on " + step.settings.uplink().interfaceName());
         }
-        for (Pool pool : step.log.cluster().model().pools().values()) {
+        for (Pool pool : suspectPools(state)) {
             Optional<PoolGeneration> generation = step.log.cluster().generation(pool.id());
             if (generation.isPresent()) {
                 Optional<String> found = DigestAgreement.diverged(state, pool, generation.get())
@@ -149,6 +162,16 @@ public final class ServiceReadiness {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the pools with a member that is down here, an unexpected table or an unresolved neighbour. */
+    private static List<Pool> suspectPools(NodeState state) {
+        Model model = state.cluster().model();
+        SortedSet<Integer> ids =
+                new TreeSet<>(BuiltTable.MISMATCHED.ids(state.datapath().built()));
+        ids.addAll(model.poolsOf(MemberProbe.DOWN.ids(state.probes())));
+        ids.addAll(UNRESOLVED.ids(state.gossip().own().content().entries().pools()));
+        return ids.stream().flatMap(id -> model.pools().find(id).stream()).toList();
     }
 
     /** Client packets then arrive through other nodes, but members still send some replies to this one. */
@@ -220,7 +243,7 @@ public final class ServiceReadiness {
         if (serving != null && serving.generation() == generation.number()) {
             return Optional.empty();
         }
-        PoolReport report = ReportBuilder.pool(state, pool, state.steppedAt());
+        PoolReport report = PoolReportBuilder.build(state, pool, state.steppedAt());
         return report.state() == InstallState.WAITING_NEIGHBOUR
                 ? Optional.of("pool %s: %s".formatted(pool.name(), report.detail()))
                 : Optional.empty();

@@ -15,7 +15,7 @@ import io.quorumlb.consensus.plan.PoolStart;
 import io.quorumlb.consensus.plan.PoolView;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.node.core.forwarding.DigestAgreement;
-import io.quorumlb.node.core.leader.state.PlanningBasis;
+import io.quorumlb.node.core.install.state.BuiltTable;
 import io.quorumlb.node.core.leader.state.PoolHistory;
 import io.quorumlb.node.core.leader.state.Proposal;
 import io.quorumlb.node.core.report.Observations;
@@ -39,12 +39,6 @@ public final class GenerationProposer {
     /** The state machine rejected a plan made from its own state. That is a bug, and a fast retry does not help. */
     private static final Duration REJECTED_RETRY = Duration.ofSeconds(5);
 
-    /** The scan period while idle. New input triggers a scan at once. */
-    private static final Duration SCAN_PERIOD = Duration.ofMillis(100);
-
-    /** The pause after a scan, per thousand members scanned. It limits scanning to about a tenth of one CPU. */
-    private static final Duration PAUSE_PER_THOUSAND_MEMBERS = Duration.ofMillis(100);
-
     /** After this many stale proposals in a row, changes of health are proposed without the configuration's changes. */
     private static final int STALE_MAX = 2;
 
@@ -63,6 +57,7 @@ public final class GenerationProposer {
             case ProposeOutcome.Committed(Outcome.Rejected rejection) -> {
                 if (rejection.cause() == Outcome.Cause.STALE) {
                     step.proposals.remove(poolId);
+                    PlanningScope.schedule(step, List.of(poolId), step.now);
                     PoolHistory history = step.planning.pool(poolId);
                     step.planning = step.planning.withPool(
                             poolId, history.withStaleProposals(Math.min(STALE_MAX, history.staleProposals() + 1)));
@@ -91,41 +86,55 @@ public final class GenerationProposer {
         }
     }
 
-    /** Returns true if there is new input or the scan period has elapsed. */
-    static boolean isScanDue(StepContext step) {
-        MonotonicTime last = step.planning.scannedAt();
-        Duration pause = PAUSE_PER_THOUSAND_MEMBERS.multipliedBy(
-                step.planning.basis().map(PlanningBasis::members).orElse(0) / 1000);
-        return step.now.reached(last.plus(SCAN_PERIOD.compareTo(pause) > 0 ? SCAN_PERIOD : pause))
-                || ((step.dirty || step.inputReceived) && step.now.reached(last.plus(pause)));
+    public static void tick(StepContext step) {
+        PlanningScope.schedule(step, releaseFinishedProposals(step), step.now);
+        if (step.needsChecks()
+                || (step.now.reached(step.planning.pausedUntil())
+                        && step.planning.due().isDue(step.now))) {
+            scan(step);
+        }
     }
 
-    public static void tick(StepContext step) {
-        SortedSet<Integer> freed = releaseFinishedProposals(step);
-        if (freed.isEmpty() && !isScanDue(step)) {
-            return;
+    /** Continues the planned changes whose preparation this node's switch has just confirmed. */
+    public static void afterInstall(StepContext step) {
+        if (step.planning
+                .basis()
+                .filter(last -> !PlanningScope.preparedHere(step, last).isEmpty())
+                .isPresent()) {
+            scan(step);
         }
-        boolean agreed = DigestAgreement.allAgree(step.state());
-        PlanningScope.Scan scan = PlanningScope.next(step, freed, !agreed);
-        Observations observations = new Observations(step.state(), step.now);
-        HealthHistory.update(step, scan, observations);
+    }
+
+    private static void scan(StepContext step) {
         // A leader that builds different tables than the majority must not plan: the other nodes could not install the
         // result.
         boolean leads = step.log.leadership() instanceof Leadership.Leading
                 && step.log.caughtUp()
                 && DigestAgreement.outvoted(step.state()).isEmpty();
-        for (Pool pool : scan.pools()) {
+        HealthHistory.followLog(step);
+        PlanningScope.scheduleChanged(step, leads);
+        List<Integer> mismatched = leads ? BuiltTable.MISMATCHED.ids(step.datapath.built()) : List.of();
+        PlanningScope.schedule(step, mismatched, step.now);
+        List<Pool> pools = PlanningScope.takeDue(step);
+        Observations observations = new Observations(step.state(), step.now);
+        HealthHistory.update(step, pools, observations);
+        for (Pool pool : pools) {
             if (!leads) {
                 recordHolds(step, pool, Optional.empty(), List.of());
             } else if (!step.proposals.containsKey(pool.id())) {
+                // Stays in place if planning fails and is rolled back.
+                PlanningScope.schedule(step, List.of(pool.id()), step.now.plus(RETRY));
                 Containment.pool(step, pool.id(), "planning", () -> {
-                    Optional<Command.CommitGeneration> correction =
-                            agreed ? Optional.empty() : DigestAgreement.correction(step.state(), pool);
+                    step.planning = step.planning.withDue(step.planning.due().without(pool.id()));
+                    Optional<Command.CommitGeneration> correction = mismatched.contains(pool.id())
+                            ? DigestAgreement.correction(step.state(), pool)
+                            : Optional.empty();
                     correction.ifPresentOrElse(
                             command -> propose(step, pool, command, 0, 0),
                             () -> planAndPropose(step, pool, observations));
                 });
             }
+            PlanningScope.schedule(step, List.of(pool.id()), ScanTimes.next(step, pool));
         }
     }
 
@@ -143,6 +152,11 @@ public final class GenerationProposer {
     }
 
     private static void planAndPropose(StepContext step, Pool pool, Observations observations) {
+        Optional<MonotonicTime> awaited = FirstVerdicts.awaitedUntil(step, pool);
+        if (awaited.isPresent()) {
+            PlanningScope.schedule(step, List.of(pool.id()), awaited.get());
+            return;
+        }
         var planned = planned(step.state(), pool, observations, step.now);
         recordHolds(step, pool, Optional.of(planned), planned.plan().holds());
         if (proposable(step, pool, planned) instanceof Plan.Commit commit && !isFirstAndEarly(step, commit)) {

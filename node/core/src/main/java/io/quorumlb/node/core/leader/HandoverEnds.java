@@ -55,8 +55,9 @@ public final class HandoverEnds {
             return;
         }
         step.leaderTasks = step.leaderTasks.withNextHandoverCheck(step.now.plus(PERIOD));
-        List<Pool> changing = step.log.cluster().model().pools().values().stream()
-                .filter(pool -> !step.proposals.containsKey(pool.id()) && isInHandover(step, pool))
+        List<Pool> changing = step.log.cluster().poolsInReleasedHandover().stream()
+                .filter(id -> !step.proposals.containsKey(id))
+                .flatMap(id -> step.log.cluster().model().pools().find(id).stream())
                 .toList();
         if (changing.isEmpty()) {
             return;

@@ -129,15 +129,15 @@ public final class HealthHistory {
     }
 
     /** Returns the look-back window of the mass-failure guard. */
-    private static Duration window(Pool pool) {
+    static Duration window(Pool pool) {
         return pool.monitor().interval().multipliedBy(2L * pool.monitor().fall());
     }
 
-    /** Updates the scanned pools with the voters' current observations, and drops deleted members and pools. */
-    static void update(StepContext step, PlanningScope.Scan scan, Observations observations) {
+    /** Drops the members and pools that were deleted since the planning basis, and records a new term as leader. */
+    static void followLog(StepContext step) {
         IdMap<MemberHistory> members = step.planning.members();
         IdMap<PoolHistory> pools = step.planning.pools();
-        SortedSet<NodeId> voters = step.settings.voters();
+
         Model model = step.log.cluster().model();
         Model before = step.planning.basis().map(last -> last.cluster().model()).orElse(Model.empty());
         for (int id : model.members().changedSince(before.members())) {
@@ -147,7 +147,21 @@ public final class HealthHistory {
         for (int id : model.pools().changedSince(before.pools())) {
             pools = model.pools().containsKey(id) ? pools : pools.without(id);
         }
-        for (Pool pool : scan.pools()) {
+        step.planning = step.planning
+                .with()
+                .members(members)
+                .pools(pools)
+                .leaderTerm(leaderTerm(step))
+                .build();
+    }
+
+    /** Updates the scanned pools with the voters' current observations. */
+    static void update(StepContext step, List<Pool> scanned, Observations observations) {
+        IdMap<MemberHistory> members = step.planning.members();
+        IdMap<PoolHistory> pools = step.planning.pools();
+        SortedSet<NodeId> voters = step.settings.voters();
+        Model model = step.log.cluster().model();
+        for (Pool pool : scanned) {
             SortedSet<NodeId> observers = new TreeSet<>();
             Duration limit = Verdicts.freshFor(pool.monitor());
             for (Member member : model.presentMembersOf(pool.id())) {
@@ -174,7 +188,7 @@ public final class HealthHistory {
                                             ? history.freshSince().or(() -> Optional.of(step.now))
                                             : Optional.empty()));
         }
-        step.planning = new PlanningState(members, pools, step.now, Optional.of(scan.basis()), leaderTerm(step));
+        step.planning = step.planning.with().members(members).pools(pools).build();
     }
 
     private static Optional<LeaderTerm> leaderTerm(StepContext step) {
@@ -282,12 +296,14 @@ public final class HealthHistory {
 
     private static boolean isMonitorUntested(Pool pool, PoolHistory history, MonotonicTime now) {
         return pool.monitorUntried()
-                && history.monitorKnownAt()
-                        .or(() -> history.freshSince()
-                                .map(since ->
-                                        since.plus(pool.monitor().interval()).plus(monitorTrialPeriod(pool.monitor()))))
-                        .filter(now::reached)
-                        .isEmpty();
+                && monitorKnownAt(pool, history).filter(now::reached).isEmpty();
+    }
+
+    /** Returns the time by which every voter has probed with the pool's monitor; empty while too few observe it. */
+    static Optional<MonotonicTime> monitorKnownAt(Pool pool, PoolHistory history) {
+        return history.monitorKnownAt()
+                .or(() -> history.freshSince()
+                        .map(since -> since.plus(pool.monitor().interval()).plus(monitorTrialPeriod(pool.monitor()))));
     }
 
     private static PoolView.Phase moment(PlanningState planning, Pool pool, MonotonicTime now) {

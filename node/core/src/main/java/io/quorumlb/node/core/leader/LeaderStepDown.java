@@ -2,6 +2,7 @@ package io.quorumlb.node.core.leader;
 
 import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.model.IdSummary;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.Verdicts;
@@ -39,12 +40,13 @@ public final class LeaderStepDown {
     private static final int DEAF_FRESHNESS_PERIODS = 3;
     private static final Duration TRANSFER_RETRY = Duration.ofSeconds(10);
 
+    private static final IdSummary<Pool, Duration> LONGEST_INTERVAL =
+            new IdSummary<>(pool -> pool.monitor().interval(), (one, other) -> one.compareTo(other) < 0 ? other : one);
+
     private LeaderStepDown() {}
 
     public static void tick(StepContext step) {
-        if (!(step.log.leadership() instanceof Leadership.Leading)
-                || !step.log.caughtUp()
-                || !GenerationProposer.isScanDue(step)) {
+        if (!(step.log.leadership() instanceof Leadership.Leading) || !step.log.caughtUp() || !step.needsChecks()) {
             return;
         }
         NodeState state = step.state();
@@ -181,9 +183,9 @@ public final class LeaderStepDown {
 
     /** Returns the longest freshness limit of any pool. */
     private static Duration freshFor(NodeState state) {
-        return state.cluster().model().pools().values().stream()
-                .map(pool -> Verdicts.freshFor(pool.monitor()))
-                .max(Duration::compareTo)
+        return LONGEST_INTERVAL
+                .of(state.cluster().model().pools())
+                .map(Verdicts::freshFor)
                 .orElse(FRESH_MIN);
     }
 

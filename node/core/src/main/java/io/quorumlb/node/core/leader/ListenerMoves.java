@@ -3,6 +3,7 @@ package io.quorumlb.node.core.leader;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.ListenerWayChange;
 import io.quorumlb.node.core.leader.state.LeaderTaskState.ListenerMove;
@@ -17,17 +18,18 @@ import java.util.Optional;
 public final class ListenerMoves {
     private static final Duration RETRY = Duration.ofSeconds(1);
 
+    private static final IdFilter<ListenerWayChange> HELD =
+            new IdFilter<>(change -> change.held().isPresent());
+
     private ListenerMoves() {}
 
-    /** Shares the scan timer with {@link GenerationProposer}, which runs next and resets it. */
     public static void tick(StepContext step) {
-        if (!GenerationProposer.isScanDue(step)) {
+        if (step.leaderTasks.listenerMove().isEmpty()
+                && !HELD.anyIn(step.log.cluster().handovers().listeners())) {
             return;
         }
         ClusterState cluster = step.log.cluster();
-        List<ListenerWayChange> held = cluster.handovers().listeners().values().stream()
-                .filter(change -> change.held().isPresent())
-                .toList();
+        List<ListenerWayChange> held = HELD.values(cluster.handovers().listeners());
         boolean leads = step.log.leadership() instanceof Leadership.Leading && step.log.caughtUp();
         Optional<ListenerMove> move = leads && !held.isEmpty() ? Optional.of(advance(step, held)) : Optional.empty();
         step.leaderTasks = step.leaderTasks.withListenerMove(move);

@@ -1,26 +1,25 @@
 package io.quorumlb.node.core.leader;
 
-import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.IdMap;
-import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.node.core.gossip.state.EntryKey;
-import io.quorumlb.node.core.gossip.state.OwnRecord;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
 import io.quorumlb.node.core.gossip.state.RecordVersion;
 import io.quorumlb.node.core.gossip.state.VersionedRecord;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.leader.state.PlanningBasis;
+import io.quorumlb.node.core.memo.Deadlines;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -28,107 +27,135 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Selects the pools for a planning scan. With up to 1,000 members every scan covers all pools. Above that it covers the
- * pools whose inputs changed, the pools whose plan depends on time, and some of the others round-robin. One round over
- * 10,000 members takes about 10 s.
- */
+/** Selects the pools for a planning scan: those whose inputs changed, and those whose {@link ScanTimes time} has come. */
 final class PlanningScope {
-    /** Up to this member count, every scan covers all pools. */
-    static final int FULL_SCAN_MEMBERS_MAX = 1000;
+    /** A scan takes no further pool after this many members, which keeps steps short. */
+    private static final int MEMBERS_MAX = 1000;
 
-    /** Above it, the number of unchanged members added per round-robin step. */
-    private static final int ROUND_ROBIN_MEMBERS = 100;
+    /** The pause before the remaining pools are scanned. It leaves most of the CPU to the other tasks. */
+    private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** The interval between round-robin steps, so that a scan triggered by one member stays cheap. */
-    private static final Duration ROUND_ROBIN_PERIOD = Duration.ofMillis(100);
+    /** Writes that overlap are planned together, so that they share Raft syncs, switch changes and gossip messages. */
+    private static final Duration BATCH_WINDOW = Duration.ofMillis(100);
 
     private PlanningScope() {}
 
-    /**
-     * One planning scan.
-     *
-     * @param pools the pools to scan
-     * @param basis the inputs of the scan
-     */
-    record Scan(List<Pool> pools, PlanningBasis basis) {}
-
-    /**
-     * Returns the next scan.
-     *
-     * @param freed the pools whose proposal has finished
-     * @param all true to force a scan of all pools
-     */
-    static Scan next(StepContext step, SortedSet<Integer> freed, boolean all) {
-        Model model = step.log.cluster().model();
-        SortedMap<NodeId, SortedSet<Duration>> fresh = fresh(step);
-        Optional<SortedSet<Integer>> changed = all || model.members().size() <= FULL_SCAN_MEMBERS_MAX
-                ? Optional.empty()
-                : step.planning.basis().flatMap(last -> changedPools(step, last, fresh));
-        SortedSet<Integer> ids = new TreeSet<>();
-        int cursor = step.planning.basis().map(PlanningBasis::cursor).orElse(0);
-        MonotonicTime cursorMovedAt =
-                step.planning.basis().map(PlanningBasis::cursorMovedAt).orElse(step.now);
-        if (changed.isPresent()) {
-            ids.addAll(changed.get());
-            ids.addAll(freed);
-            addTimeDependentPools(step, ids);
-            if (step.now.reached(cursorMovedAt.plus(ROUND_ROBIN_PERIOD))) {
-                cursor = addRoundRobinPools(model, cursor, ids);
-                cursorMovedAt = step.now;
-            }
-        } else {
-            ids.addAll(model.pools().keySet());
+    /** Removes and returns the pools that have been due for the longest time. */
+    static List<Pool> takeDue(StepContext step) {
+        Deadlines due = step.planning.due();
+        if (!step.now.reached(step.planning.pausedUntil()) || !due.isDue(step.now)) {
+            return List.of();
         }
-        List<Pool> pools =
-                ids.stream().map(model.pools()::get).filter(Objects::nonNull).toList();
-        int members = pools.stream()
-                .mapToInt(pool -> model.membersOf(pool.id()).size())
-                .sum();
-        return new Scan(
-                pools,
-                new PlanningBasis(
-                        step.log.cluster(),
-                        step.log.leadership(),
-                        step.probes,
-                        held(step),
-                        fresh,
-                        cursor,
-                        cursorMovedAt,
-                        members));
+        Model model = step.log.cluster().model();
+        List<Pool> pools = new ArrayList<>();
+        int members = 0;
+        while (members < MEMBERS_MAX && due.isDue(step.now)) {
+            int id = due.first();
+            due = due.without(id);
+            model.pools().find(id).ifPresent(pools::add);
+            members += model.membersOf(id).size();
+        }
+        step.planning = step.planning
+                .with()
+                .due(due)
+                .pausedUntil(due.isDue(step.now) ? step.now.plus(PAUSE) : step.now)
+                .build();
+        return Collections.unmodifiableList(pools);
     }
 
-    /** Returns the pools whose inputs changed since the last scan; empty if any pool may be affected. */
-    private static Optional<SortedSet<Integer>> changedPools(
-            StepContext step, PlanningBasis last, SortedMap<NodeId, SortedSet<Duration>> fresh) {
-        if (!last.leadership().equals(step.log.leadership())) {
-            return Optional.empty();
+    /** Makes pools due no later than the given time. */
+    static void schedule(StepContext step, Collection<Integer> pools, MonotonicTime time) {
+        Deadlines due = step.planning.due();
+        for (int id : pools) {
+            due = due.noLaterThan(id, time);
         }
-        ClusterState before = last.cluster();
-        ClusterState now = step.log.cluster();
-        SortedSet<Integer> pools = now.poolsChangedSince(before);
-        SortedSet<Duration> intervals = freshnessChanges(last.fresh(), fresh);
+        step.planning = step.planning.withDue(due);
+    }
+
+    /**
+     * Schedules the pools whose inputs changed since the last call.
+     *
+     * @param leads true if this node may propose generations
+     */
+    static void scheduleChanged(StepContext step, boolean leads) {
+        ClusterState cluster = step.log.cluster();
+        var basis = new PlanningBasis(
+                List.of(step.log.leadership(), leads, step.settings.voters(), cluster.featureLevel()),
+                cluster,
+                step.probes,
+                step.probeSchedule.deleted(),
+                step.datapath.handovers().pools(),
+                held(step),
+                fresh(step));
+        PlanningBasis last = step.planning.basis().orElse(null);
+        if (last == null || !last.conditions().equals(basis.conditions())) {
+            schedule(step, cluster.model().pools().keySet(), step.now);
+        } else {
+            boolean written = leads && cluster.revision() != last.cluster().revision();
+            schedule(step, cluster.poolsChangedSince(last.cluster()), written ? batchEnd(step) : step.now);
+            schedule(step, changedByNodes(step, last, basis), step.now);
+        }
+        step.planning = step.planning.withBasis(Optional.of(basis));
+    }
+
+    /** Returns the time at which a new write is planned: at once, unless an earlier change is still in progress. */
+    private static MonotonicTime batchEnd(StepContext step) {
+        if (step.now.reached(step.planning.batchUntil())) {
+            boolean busy = !step.proposals.isEmpty()
+                    || step.datapath.comparison().attempt().isPresent();
+            step.planning = step.planning.withBatchUntil(busy ? step.now.plus(BATCH_WINDOW) : step.now);
+        }
+        return step.planning.batchUntil();
+    }
+
+    /** Returns the pools with a pending generation whose handover has advanced in this node's switch. */
+    static List<Integer> preparedHere(StepContext step, PlanningBasis last) {
+        SortedSet<Integer> changed = step.datapath.handovers().pools().changedSince(last.handovers());
+        return changed.isEmpty()
+                ? List.of()
+                : changed.stream()
+                        .filter(id -> step.planning.pool(id).hasPendingCommit())
+                        .toList();
+    }
+
+    /** Returns the pools with a changed observation, or a changed report that a pending generation may wait for. */
+    private static Collection<Integer> changedByNodes(StepContext step, PlanningBasis last, PlanningBasis now) {
+        Model model = now.cluster().model();
+        SortedSet<Integer> pools = new TreeSet<>(preparedHere(step, last));
+        SortedSet<Duration> intervals = freshnessChanges(last.fresh(), now.fresh());
         if (!intervals.isEmpty()) {
-            now.model().pools().forEach((id, pool) -> {
+            model.pools().forEach((id, pool) -> {
                 if (intervals.contains(pool.monitor().interval())) {
                     pools.add(id);
                 }
             });
         }
         SortedSet<Integer> members = changedLocalObservations(step, last.probes());
+        members.addAll(now.deleted().changedSince(last.deleted()));
         for (var record : step.gossip.peers().entrySet()) {
             VersionedRecord content = record.getValue().content();
             RecordVersion known = last.held().getOrDefault(record.getKey(), RecordVersion.none(record.getKey()));
             if (known.incarnation() != content.incarnation()) {
-                return Optional.empty();
+                return model.pools().keySet();
             }
-            content.entries().after(known.version()).stream()
-                    .map(RecordEntry::key)
-                    .filter(key -> key.kind() == EntryKey.MEMBER)
-                    .forEach(key -> members.add(key.id()));
+            if (known.version() == content.version()) {
+                continue;
+            }
+            for (RecordEntry entry : content.entries().after(known.version())) {
+                EntryKey key = entry.key();
+                if (key.kind() == EntryKey.MEMBER) {
+                    members.add(key.id());
+                } else if (key.kind() == EntryKey.POOL
+                        && step.planning.pool(key.id()).hasPendingCommit()) {
+                    pools.add(key.id());
+                }
+            }
         }
-        members.forEach(id -> now.model().members().find(id).map(Member::poolId).ifPresent(pools::add));
-        return Optional.of(pools);
+        members.forEach(id -> step.probeSchedule
+                .member(model, id)
+                .or(() -> last.deleted().find(id))
+                .ifPresent(member -> pools.add(member.poolId())));
+        return pools;
     }
 
     /** Returns the members whose local observation changed. Nearly every probe repeats the previous result. */
@@ -144,10 +171,13 @@ final class PlanningScope {
 
     private static boolean isSameObservation(
             StepContext step, int id, @Nullable MemberProbe before, @Nullable MemberProbe now) {
-        if (before == null || now == null || !before.health().equals(now.health())) {
-            return false;
+        if (before == null || now == null) {
+            return (before == null || before.health().isEmpty())
+                    && (now == null || now.health().isEmpty());
         }
-        return before.suspicion() == now.suspicion()
+        return before.health().equals(now.health())
+                && before.slow() == now.slow()
+                && before.suspicion() == now.suspicion()
                 && before.hostUnreachable() == now.hostUnreachable()
                 && step.monitor(id)
                         .map(Verdicts::freshFor)
@@ -163,11 +193,10 @@ final class PlanningScope {
         return held;
     }
 
-    /** Returns, for each node, the probe intervals whose observations are still fresh according to their age bounds. */
+    /** Returns, for each peer, the probe intervals whose observations are still fresh according to their age bounds. */
     private static SortedMap<NodeId, SortedSet<Duration>> fresh(StepContext step) {
         SortedMap<NodeId, SortedSet<Duration>> fresh = new TreeMap<>();
-        OwnRecord own = step.gossip.own();
-        fresh.put(step.settings.self(), fresh(own.bounds(), step.now.since(own.boundsAt())));
+
         step.gossip
                 .peers()
                 .forEach((node, record) -> record.covering()
@@ -179,6 +208,9 @@ final class PlanningScope {
     /** Returns the probe intervals for which some node's observations became fresh or stale. */
     private static SortedSet<Duration> freshnessChanges(
             SortedMap<NodeId, SortedSet<Duration>> before, SortedMap<NodeId, SortedSet<Duration>> now) {
+        if (before.equals(now)) {
+            return Collections.emptySortedSet();
+        }
         SortedSet<NodeId> nodes = new TreeSet<>(before.keySet());
         nodes.addAll(now.keySet());
         SortedSet<Duration> changes = new TreeSet<>();
@@ -199,33 +231,5 @@ final class PlanningScope {
             }
         });
         return Collections.unmodifiableSortedSet(fresh);
-    }
-
-    /** Adds the pools whose plan may change without new input, because a timer is running. */
-    private static void addTimeDependentPools(StepContext step, SortedSet<Integer> ids) {
-        boolean leads = step.log.leadership() instanceof Leadership.Leading;
-        step.planning.pools().forEach((id, history) -> {
-            if (history.isTimeDependent(leads)) {
-                ids.add(id);
-            }
-        });
-    }
-
-    /** Adds the next pools in round-robin order, and returns the new cursor. */
-    private static int addRoundRobinPools(Model model, int last, SortedSet<Integer> ids) {
-        int members = 0;
-        int cursor = last;
-        for (int rounds = 0; rounds < 2 && members < ROUND_ROBIN_MEMBERS; rounds++) {
-            for (int id : model.pools().keySet()) {
-                if (id > cursor && members < ROUND_ROBIN_MEMBERS) {
-                    members += Math.max(1, model.membersOf(id).size());
-                    ids.add(id);
-                    cursor = id;
-                }
-            }
-            // Wraps around after the last pool.
-            cursor = members < ROUND_ROBIN_MEMBERS ? 0 : cursor;
-        }
-        return cursor;
     }
 }

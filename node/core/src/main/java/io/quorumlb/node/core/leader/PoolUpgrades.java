@@ -2,6 +2,7 @@ package io.quorumlb.node.core.leader;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolUpgrade;
@@ -30,6 +31,9 @@ import java.util.TreeMap;
  * outvoted, because an upgrade is never urgent.
  */
 public final class PoolUpgrades {
+    private static final IdFilter<Pool> UPGRADING =
+            new IdFilter<>(pool -> pool.upgrade().isPresent());
+
     private PoolUpgrades() {}
 
     /** Shares its timer with {@link HandoverEnds}, which runs next and resets it. */
@@ -39,14 +43,12 @@ public final class PoolUpgrades {
                 || !step.now.reached(step.leaderTasks.nextHandoverCheck())) {
             return;
         }
-        for (Pool pool : step.log.cluster().model().pools().values()) {
-            if (pool.upgrade().isPresent()) {
-                Containment.pool(
-                        step,
-                        pool.id(),
-                        "pool upgrade",
-                        () -> tick(step, pool, pool.upgrade().get()));
-            }
+        for (Pool pool : UPGRADING.values(step.log.cluster().model().pools())) {
+            Containment.pool(
+                    step,
+                    pool.id(),
+                    "pool upgrade",
+                    () -> tick(step, pool, pool.upgrade().orElseThrow()));
         }
     }
 

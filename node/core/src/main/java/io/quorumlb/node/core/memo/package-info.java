@@ -1,4 +1,4 @@
-/** Skips a decision while its inputs are unchanged. */
+/** Skips work while its inputs are unchanged or its time has not come. */
 @NullMarked
 package io.quorumlb.node.core.memo;
 

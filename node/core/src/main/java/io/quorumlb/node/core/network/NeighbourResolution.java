@@ -7,6 +7,7 @@ import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.install.state.BuiltTable;
+import io.quorumlb.node.core.memo.Deadlines;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.Neighbour;
@@ -45,12 +46,14 @@ public final class NeighbourResolution {
 
     private static final int REQUEST_BURST = 500;
 
+    /** This many neighbours are polled together, so that the node does not wake up for each. */
+    private static final int GROUP = 32;
+
     private NeighbourResolution() {}
 
     public static void tick(StepContext step) {
         Model model = step.log.cluster().model();
-        SortedSet<NeighbourKey> deleted =
-                step.now.reached(step.neighbours.nextScan()) ? deleted(step) : step.neighbours.deleted();
+        SortedSet<NeighbourKey> deleted = deleted(step);
         if (step.neighbours.coversModel(model) && step.neighbours.deleted().equals(deleted)) {
             step.neighbours = step.neighbours.at(model);
         } else {
@@ -60,7 +63,7 @@ public final class NeighbourResolution {
             step.neighbours = step.neighbours.at(model, deleted, required);
             step.network.view().ifPresent(view -> AddressClaims.onKernelTable(step, view));
         }
-        if (!step.now.reached(step.neighbours.nextScan())) {
+        if (!step.now.reached(step.neighbours.due()) || !step.now.reached(step.neighbours.nextScan())) {
             return;
         }
         step.neighbours = step.neighbours.withNextScan(step.now.plus(SCAN_PERIOD));
@@ -100,7 +103,7 @@ public final class NeighbourResolution {
      */
     private static SortedSet<NeighbourKey> deleted(StepContext step) {
         SortedSet<NeighbourKey> keys = new TreeSet<>();
-        for (BuiltTable table : step.datapath.built().values()) {
+        for (BuiltTable table : BuiltTable.WITH_DELETED.values(step.datapath.built())) {
             for (TableMember member : table.deleted().values()) {
                 IpAddress address = member.key().address();
                 step.log.cluster().model().segments().values().stream()
@@ -185,27 +188,28 @@ public final class NeighbourResolution {
         Duration period = period(step.neighbours.byKey().size());
         SortedMap<NeighbourKey, Neighbour> requested = new TreeMap<>();
         List<NeighbourRequest> requests = new ArrayList<>();
+        MonotonicTime due = step.now.plus(PERIOD);
+        int position = 0;
         for (var entry : step.neighbours.byKey().entrySet()) {
+            int group = position++ / GROUP;
             Polling polling = entry.getValue().polling();
-            if (polling.evaluateAt().isEmpty()
-                    && step.now.reached(polling.next())
-                    && step.neighbours.requestBudget().permits(step.now, REQUEST_SPACING, REQUEST_BURST)) {
-                Optional<NeighbourRequest> request = request(step, entry.getKey());
-                if (request.isPresent()) {
-                    requests.add(request.get());
-                    MonotonicTime next = PhasedSchedule.next(
-                            step.now,
-                            step.settings.self().value() + "/" + entry.getKey().address(),
-                            period);
-                    requested.put(
-                            entry.getKey(),
-                            entry.getValue().with(polling.requestSent(step.now, RESPONSE_TIMEOUT, next)));
-                    step.neighbours = step.neighbours.withRequestBudget(
-                            step.neighbours.requestBudget().spent(step.now, REQUEST_SPACING));
-                }
+            if (polling.evaluateAt().isPresent()
+                    || !step.now.reached(polling.next())
+                    || !step.neighbours.requestBudget().permits(step.now, REQUEST_SPACING, REQUEST_BURST)) {
+                due = Deadlines.earlier(due, polling.due());
+                continue;
             }
+            request(step, entry.getKey()).ifPresent(request -> {
+                requests.add(request);
+                MonotonicTime next =
+                        PhasedSchedule.next(step.now, step.settings.self().value() + "/" + group, period);
+                requested.put(
+                        entry.getKey(), entry.getValue().with(polling.requestSent(step.now, RESPONSE_TIMEOUT, next)));
+                step.neighbours = step.neighbours.withRequestBudget(
+                        step.neighbours.requestBudget().spent(step.now, REQUEST_SPACING));
+            });
         }
-        step.neighbours = step.neighbours.with(requested);
+        step.neighbours = step.neighbours.withDue(due).with(requested);
         if (!requests.isEmpty()) {
             step.emit(new NodeEffect.ResolveNeighbours(requests));
         }

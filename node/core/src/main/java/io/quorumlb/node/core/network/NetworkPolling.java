@@ -26,6 +26,8 @@ public final class NetworkPolling {
         if (step.network.view().filter(view::equals).isEmpty()) {
             SharedLinkCheck.logChanges(step, step.network.view(), view);
             step.network = step.network.with(view);
+            // A request may have lacked a source address.
+            step.neighbours = step.neighbours.withDue(step.now);
         }
         AddressClaims.onKernelTable(step, view);
         MulticastGroups.reconcile(step);

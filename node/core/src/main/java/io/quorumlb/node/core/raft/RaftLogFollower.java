@@ -158,24 +158,23 @@ public final class RaftLogFollower {
     }
 
     private static void logEmptyPools(StepContext step, ClusterState old, ClusterState cluster) {
-        cluster.emptySince().forEach((pool, since) -> {
+        for (int pool : cluster.emptySince().changedSince(old.emptySince())) {
             if (!old.empty(pool)) {
                 step.logEvent(
                         Severity.WARNING,
                         "pool-empty",
                         "pool has no eligible members pool=%d generation=%d",
                         pool,
-                        since);
-            }
-        });
-        old.emptySince().keySet().stream()
-                .filter(pool -> !cluster.empty(pool))
-                .forEach(pool -> step.logEvent(
+                        cluster.emptySince().getOrDefault(pool, 0L));
+            } else if (!cluster.empty(pool)) {
+                step.logEvent(
                         Severity.INFO,
                         "pool-filled",
                         "pool has eligible members again pool=%d generation=%d",
                         pool,
-                        cluster.generationNumber(pool)));
+                        cluster.generationNumber(pool));
+            }
+        }
     }
 
     private static void logServiceChanges(StepContext step, ClusterState old, ClusterState cluster) {

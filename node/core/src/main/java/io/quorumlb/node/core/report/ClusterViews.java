@@ -171,9 +171,6 @@ public final class ClusterViews {
     }
 
     public static Optional<PoolReport> report(NodeView node, int poolId) {
-        return node.record()
-                .flatMap(record -> record.report().pools().stream()
-                        .filter(pool -> pool.poolId() == poolId)
-                        .findFirst());
+        return node.record().flatMap(record -> record.report().poolsById().find(poolId));
     }
 }

@@ -23,7 +23,7 @@ public record PoolMembers(Pool pool, int configured, int eligible, boolean empty
                 .toList();
     }
 
-    private static PoolMembers of(ClusterState cluster, Pool pool) {
+    static PoolMembers of(ClusterState cluster, Pool pool) {
         int eligible = cluster.generation(pool.id())
                 .map(PoolGeneration::eligible)
                 .map(List::size)

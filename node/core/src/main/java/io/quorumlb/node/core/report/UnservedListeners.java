@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Finds listeners whose pool has no eligible members. Every node produces the same messages. */
@@ -23,7 +24,10 @@ public final class UnservedListeners {
      * pools that never had a member.
      */
     public static List<String> of(ClusterState cluster) {
-        List<PoolMembers> empty = PoolMembers.of(cluster).stream()
+        List<PoolMembers> empty = candidates(cluster).stream()
+                .filter(id -> !cluster.model().listenersOf(id).isEmpty())
+                .flatMap(id -> cluster.model().pools().find(id).stream())
+                .map(pool -> PoolMembers.of(cluster, pool))
                 .filter(members -> members.empty() && !idle(cluster, members))
                 .toList();
         if (empty.isEmpty()) {
@@ -44,6 +48,19 @@ public final class UnservedListeners {
             messages.add("%d more pools with listeners have no healthy members".formatted(more));
         }
         return Collections.unmodifiableList(messages);
+    }
+
+    /** Returns the pools that a generation has emptied, and those without a generation. */
+    private static SortedSet<Integer> candidates(ClusterState cluster) {
+        SortedSet<Integer> ids = new TreeSet<>(cluster.emptySince().keySet());
+        if (cluster.history().size() < cluster.model().pools().size()) {
+            cluster.model().listeners().forEach((_, listener) -> {
+                if (!cluster.history().containsKey(listener.poolId())) {
+                    ids.add(listener.poolId());
+                }
+            });
+        }
+        return ids;
     }
 
     private static boolean idle(ClusterState cluster, PoolMembers members) {

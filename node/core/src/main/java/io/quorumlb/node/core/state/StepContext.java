@@ -135,6 +135,11 @@ public final class StepContext {
         this.gateways = state.gateways();
     }
 
+    /** Returns true if checks that follow the state should run: it may have changed, or a heartbeat is due. */
+    public boolean needsChecks() {
+        return dirty || inputReceived || now.reached(gossip.nextHeartbeat());
+    }
+
     /** Replaces the probe state of a member. */
     public void putProbe(int memberId, MemberProbe probe) {
         probes = probes.with(memberId, probe);

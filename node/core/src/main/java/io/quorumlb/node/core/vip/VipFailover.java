@@ -12,6 +12,7 @@ import io.quorumlb.node.core.forwarding.VipWithdrawal;
 import io.quorumlb.node.core.gateway.NodeRatings;
 import io.quorumlb.node.core.gateway.state.VipFailoverState;
 import io.quorumlb.node.core.gateway.state.VipFailoverState.Unanswered;
+import io.quorumlb.node.core.memo.CheckTimer;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
@@ -72,10 +73,16 @@ public final class VipFailover {
             }
             return;
         }
-        if (!step.now.reached(state.nextCheck())) {
+        if (step.needsChecks()
+                || !state.unanswered().isEmpty()
+                || !step.now.reached(state.blockedUntil())
+                || NodeRatings.dependOnTime(step)) {
+            update(step, state.withNextCheck(state.nextCheck().request()));
+        }
+        if (!step.gateways.vipFailover().nextCheck().isDue(step.now)) {
             return;
         }
-        update(step, state.withNextCheck(step.now.plus(PERIOD)));
+        update(step, state.withNextCheck(new CheckTimer(step.now.plus(PERIOD), false)));
         boolean inFlight = !step.now.reached(state.blockedUntil())
                 && state.proposedFrom().equals(Optional.of(step.log.cluster().ownership()));
         // A leader that is cut off commits nothing, but its entries could be committed after the partition.

@@ -3,6 +3,7 @@ package io.quorumlb.node.core.gateway.state;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.memo.CheckTimer;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -20,7 +21,7 @@ import java.util.TreeMap;
  * @param advertisements the gateway addresses and VIPs that this node advertises
  * @param advertisedInputs the inputs from which the advertisements were last updated
  * @param nextAdvertisement the time at which the next advertisement is due; empty if all were sent
- * @param nextCheck the time of the next stability check and plan
+ * @param nextCheck the timer of the next stability check and plan
  * @param proposed the assignment in flight
  * @param blockedUntil the time after which another may be proposed even if that one was not applied
  * @param nextClaims the time at which this node next claims its VIPs from its peers
@@ -35,7 +36,7 @@ public record GatewayState(
         SortedMap<IpAddress, GatewayArpState> advertisements,
         DecisionInputs advertisedInputs,
         Optional<MonotonicTime> nextAdvertisement,
-        MonotonicTime nextCheck,
+        CheckTimer nextCheck,
         Optional<Command.AssignGateways> proposed,
         MonotonicTime blockedUntil,
         MonotonicTime nextClaims,
@@ -57,7 +58,7 @@ public record GatewayState(
                 new TreeMap<>(),
                 DecisionInputs.NOTHING,
                 Optional.empty(),
-                now,
+                CheckTimer.at(now),
                 Optional.empty(),
                 now,
                 now,
@@ -70,7 +71,7 @@ public record GatewayState(
         return initial(now);
     }
 
-    public GatewayState withStability(SortedMap<NodeId, NodeStability> other, MonotonicTime next) {
+    public GatewayState withStability(SortedMap<NodeId, NodeStability> other, CheckTimer next) {
         return with().stability(other.equals(stability) ? stability : other)
                 .nextCheck(next)
                 .build();

@@ -2,6 +2,7 @@ package io.quorumlb.node.core.gateway.state;
 
 import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.memo.CheckTimer;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -21,7 +22,7 @@ import java.util.TreeMap;
  */
 @RecordBuilder
 public record VipFailoverState(
-        MonotonicTime nextCheck,
+        CheckTimer nextCheck,
         DecisionInputs plannedInputs,
         SortedMap<IpAddress, Unanswered> unanswered,
         Optional<Ownership> proposedFrom,
@@ -35,6 +36,6 @@ public record VipFailoverState(
     }
 
     public static VipFailoverState initial(MonotonicTime now) {
-        return new VipFailoverState(now, DecisionInputs.NOTHING, new TreeMap<>(), Optional.empty(), now);
+        return new VipFailoverState(CheckTimer.at(now), DecisionInputs.NOTHING, new TreeMap<>(), Optional.empty(), now);
     }
 }

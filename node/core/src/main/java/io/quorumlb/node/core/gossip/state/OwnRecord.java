@@ -15,6 +15,7 @@ import java.util.TreeMap;
  * @param content its entries
  * @param sequence the sequence number of the last heartbeat
  * @param probes the probe states that the record reflects
+ * @param reportInputs the inputs of its pool reports; empty before the first
  * @param pools the pools at the last full scan
  * @param bounds the maximum observation ages as of {@code boundsAt}, by probe interval; later intervals are backdated
  *     to that time
@@ -26,6 +27,7 @@ public record OwnRecord(
         VersionedRecord content,
         long sequence,
         IdMap<MemberProbe> probes,
+        Optional<PoolReportInputs> reportInputs,
         IdMap<Pool> pools,
         SortedMap<Duration, Duration> bounds,
         MonotonicTime boundsAt,
@@ -36,6 +38,7 @@ public record OwnRecord(
                 new VersionedRecord(incarnation, 0, 0, RecordEntries.NONE),
                 0,
                 IdMap.empty(),
+                Optional.empty(),
                 IdMap.empty(),
                 new TreeMap<>(),
                 now,
@@ -49,6 +52,7 @@ public record OwnRecord(
                 new VersionedRecord(incarnation, content.version(), content.finalVersion(), content.entries()),
                 sequence,
                 probes,
+                reportInputs,
                 pools,
                 bounds,
                 boundsAt,

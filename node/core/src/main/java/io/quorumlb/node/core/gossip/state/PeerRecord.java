@@ -108,11 +108,6 @@ public record PeerRecord(
                         received.heartbeat().peers(), received.heartbeat().readBackAge()))));
     }
 
-    /** Returns true if the owner sees any member down. */
-    public boolean seesDown() {
-        return content.entries().down() > 0;
-    }
-
     /** Returns an upper bound on the current age of the newest observation; empty if there is none. */
     public Optional<Duration> youngest(MonotonicTime now) {
         return covering.flatMap(received -> received.heartbeat().bounds().values().stream()

@@ -1,14 +1,18 @@
 package io.quorumlb.node.core.gossip.state;
 
 import io.quorumlb.consensus.model.IdMap;
+import io.quorumlb.consensus.model.IdSummary;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Suspicion;
+import io.quorumlb.node.core.report.state.PoolReport;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -17,7 +21,8 @@ import java.util.TreeSet;
  * and a search for newer entries skips whole pages.
  */
 public final class RecordEntries {
-    static final RecordEntries NONE = new RecordEntries(IdMap.empty(), 0, 0, 0, new TreeSet<>());
+    static final RecordEntries NONE =
+            new RecordEntries(IdMap.empty(), 0, 0, IdMap.empty(), new TreeSet<>(), IdMap.empty());
 
     private static final int PAGE_BITS = 6;
 
@@ -35,20 +40,30 @@ public final class RecordEntries {
         }
     }
 
+    private static final IdSummary<Page, Long> NEWEST = new IdSummary<>(Page::newest, Math::max);
+
     /** Indexed by kind, then by the upper bits of the ID. */
     private final IdMap<IdMap<Page>> kinds;
 
     private final int size;
     private final int tombstones;
-    private final int down;
+    private final IdMap<Boolean> down;
     private final SortedSet<Integer> suspects;
+    private final IdMap<PoolReport> pools;
 
-    private RecordEntries(IdMap<IdMap<Page>> kinds, int size, int tombstones, int down, SortedSet<Integer> suspects) {
+    private RecordEntries(
+            IdMap<IdMap<Page>> kinds,
+            int size,
+            int tombstones,
+            IdMap<Boolean> down,
+            SortedSet<Integer> suspects,
+            IdMap<PoolReport> pools) {
         this.kinds = kinds;
         this.size = size;
         this.tombstones = tombstones;
         this.down = down;
         this.suspects = suspects;
+        this.pools = pools;
     }
 
     private IdMap<Page> pages(int kind) {
@@ -60,9 +75,25 @@ public final class RecordEntries {
                 .flatMap(page -> Optional.ofNullable(page.entries().get(key.id())));
     }
 
+    /** Returns true if a member has an observation with this probe interval. */
+    public boolean hasObservation(int memberId, Duration interval) {
+        RecordEntry entry = pages(EntryKey.MEMBER)
+                .getOrDefault(memberId >>> PAGE_BITS, Page.NONE)
+                .entries()
+                .get(memberId);
+        return entry != null
+                && entry.content() instanceof EntryContent.OfMember found
+                && found.interval().equals(interval);
+    }
+
     /** Returns the number of keys, including tombstones. */
     public int size() {
         return size;
+    }
+
+    /** Returns the owner's pool reports by ID. */
+    public IdMap<PoolReport> pools() {
+        return pools;
     }
 
     /** Returns the number of tombstones. */
@@ -70,9 +101,9 @@ public final class RecordEntries {
         return tombstones;
     }
 
-    /** Returns the number of members that the owner sees down. */
-    int down() {
-        return down;
+    /** Returns the members that the owner sees down. */
+    public Set<Integer> down() {
+        return down.keySet();
     }
 
     /** Returns the members that the owner suspects. */
@@ -88,7 +119,8 @@ public final class RecordEntries {
         IdMap<IdMap<Page>> next = kinds;
         int nowSize = size;
         int nowTombstones = tombstones;
-        int nowDown = down;
+        IdMap<Boolean> nowDown = down;
+        IdMap<PoolReport> nowPools = pools;
         SortedSet<Integer> nowSuspects = new TreeSet<>(suspects);
         for (RecordEntry entry : others) {
             EntryKey key = entry.key();
@@ -98,15 +130,20 @@ public final class RecordEntries {
             next = next.with(key.kind(), pages.with(key.id() >>> PAGE_BITS, page.with(entry)));
             nowSize += old == null ? 1 : 0;
             nowTombstones += (entry.isTombstone() ? 1 : 0) - (old != null && old.isTombstone() ? 1 : 0);
-            nowDown += (isDown(entry) ? 1 : 0) - (old != null && isDown(old) ? 1 : 0);
-            if (key.kind() == EntryKey.MEMBER) {
+
+            if (key.kind() == EntryKey.POOL) {
+                nowPools = entry.content() instanceof EntryContent.OfPool(PoolReport report)
+                        ? nowPools.with(key.id(), report)
+                        : nowPools.without(key.id());
+            } else if (key.kind() == EntryKey.MEMBER) {
+                nowDown = isDown(entry) ? nowDown.with(key.id(), true) : nowDown.without(key.id());
                 nowSuspects.remove(key.id());
                 if (isSuspect(entry)) {
                     nowSuspects.add(key.id());
                 }
             }
         }
-        return new RecordEntries(next, nowSize, nowTombstones, nowDown, nowSuspects);
+        return new RecordEntries(next, nowSize, nowTombstones, nowDown, nowSuspects, nowPools);
     }
 
     private static boolean isDown(RecordEntry entry) {
@@ -130,15 +167,13 @@ public final class RecordEntries {
     public List<RecordEntry> after(long version) {
         List<RecordEntry> found = new ArrayList<>();
         for (IdMap<Page> pages : kinds.values()) {
-            pages.forEach((_, page) -> {
-                if (page.newest() > version) {
-                    page.entries().forEach((_, entry) -> {
-                        if (entry.version() > version) {
-                            found.add(entry);
-                        }
-                    });
-                }
-            });
+            for (int number : NEWEST.select(pages, newest -> newest > version, Integer.MAX_VALUE)) {
+                pages.getOrDefault(number, Page.NONE).entries().forEach((_, entry) -> {
+                    if (entry.version() > version) {
+                        found.add(entry);
+                    }
+                });
+            }
         }
         found.sort(Comparator.comparingLong(RecordEntry::version));
         return Collections.unmodifiableList(found);

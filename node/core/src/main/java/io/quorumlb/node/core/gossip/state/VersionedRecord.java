@@ -2,7 +2,6 @@ package io.quorumlb.node.core.gossip.state;
 
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.report.state.NodeReport;
-import io.quorumlb.node.core.report.state.PoolReport;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -70,15 +69,7 @@ public record VersionedRecord(long incarnation, long version, long finalVersion,
                 .map(RecordEntry::content)
                 .filter(EntryContent.OfNode.class::isInstance)
                 .map(EntryContent.OfNode.class::cast)
-                .map(node -> node.report().withPools(pools()));
-    }
-
-    private List<PoolReport> pools() {
-        return entries.ofKind(EntryKey.POOL).stream()
-                .map(RecordEntry::content)
-                .filter(EntryContent.OfPool.class::isInstance)
-                .map(pool -> ((EntryContent.OfPool) pool).report())
-                .toList();
+                .map(node -> node.report().withPoolsById(entries.pools()));
     }
 
     /** Returns the owner's observation of a member. */

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.health.state;
 
+import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Suspicion;
@@ -33,6 +34,10 @@ public record MemberProbe(
         Optional<HostSilence> silence,
         boolean slow)
         implements MemberProbeBuilder.With {
+    /** The members that this node sees down. */
+    public static final IdFilter<MemberProbe> DOWN =
+            new IdFilter<>(probe -> probe.health().orElse(Health.UP) == Health.DOWN);
+
     public static MemberProbe first(MonotonicTime now) {
         return new MemberProbe(
                 RiseFall.UNKNOWN,

@@ -80,7 +80,7 @@ public record ProbeQueue(long lastNumber, SortedMap<Long, Pending> pending) {
     }
 
     /** Returns the time at which the oldest probe finished or counts as lost; empty if none is in flight. */
-    Optional<MonotonicTime> firstSettlesAt(HealthMonitor monitor) {
+    public Optional<MonotonicTime> firstSettlesAt(HealthMonitor monitor) {
         if (pending.isEmpty()) {
             return Optional.empty();
         }

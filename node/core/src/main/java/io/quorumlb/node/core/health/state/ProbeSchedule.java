@@ -3,24 +3,24 @@ package io.quorumlb.node.core.health.state;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.core.memo.Deadlines;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The next scheduling deadline of each pool, so that a step need not scan all members.
+ * The next scheduling deadline of each member, so that a step need not scan all members.
  *
  * @param model the configuration that the schedule covers
  * @param probes the probe states from which it was computed
- * @param deadlines the deadlines by pool
+ * @param deadlines the deadlines by member
+ * @param backlog the members whose probe is due and waits for room
  * @param deleted the deleted members that are probed because they keep connections, by ID
  */
 public record ProbeSchedule(
-        Model model, IdMap<MemberProbe> probes, IdMap<MonotonicTime> deadlines, IdMap<Member> deleted) {
+        Model model, IdMap<MemberProbe> probes, Deadlines deadlines, ProbeBacklog backlog, IdMap<Member> deleted) {
     public static final ProbeSchedule NONE =
-            new ProbeSchedule(Model.empty(), IdMap.empty(), IdMap.empty(), IdMap.empty());
+            new ProbeSchedule(Model.empty(), IdMap.empty(), Deadlines.NONE, ProbeBacklog.NONE, IdMap.empty());
 
     /** Returns a member of the configuration, or a deleted one that is still probed. */
     public Optional<Member> member(Model current, int id) {
@@ -29,6 +29,9 @@ public record ProbeSchedule(
 
     /** Returns the members of a pool that are probed: the configured ones, then the deleted ones. */
     public List<Member> probedOf(Model current, int poolId) {
+        if (deleted.isEmpty()) {
+            return current.presentMembersOf(poolId);
+        }
         // A member that is created again at the same address may have the ID of the deleted one.
         Stream<Member> gone = deletedOf(poolId).stream()
                 .filter(member ->
@@ -38,7 +41,7 @@ public record ProbeSchedule(
 
     /** Returns a copy with the given deleted members. */
     public ProbeSchedule withDeleted(IdMap<Member> others) {
-        return new ProbeSchedule(model, probes, deadlines, others);
+        return new ProbeSchedule(model, probes, deadlines, backlog, others);
     }
 
     /** Returns the deleted members of a pool that are still probed. */
@@ -48,12 +51,8 @@ public record ProbeSchedule(
                 .toList();
     }
 
-    /** Returns the next scheduling deadline of a member, assuming that no event arrives before. */
-    public static MonotonicTime deadline(MemberProbe probe, Pool pool, MonotonicTime now) {
-        // A suspected member is checked in every step, because its schedule also depends on other nodes.
-        if (probe.failing() || probe.recheck().granted() > 0) {
-            return now;
-        }
-        return probe.queue().firstSettlesAt(pool.monitor()).orElse(probe.next());
+    /** Returns a member if it is probed. */
+    public Optional<Member> probed(Model current, int id) {
+        return current.members().find(id).filter(member -> !member.retired()).or(() -> deleted.find(id));
     }
 }

@@ -13,7 +13,8 @@ import java.util.TreeMap;
  * @param nextCheck the time of the next check
  * @param faultySince the time since which it has continuously been unable to forward as committed; empty
  *     otherwise
- * @param healthySince the time since which its checks have continuously matched the committed state; empty otherwise
+ * @param healthySince the time since which its checks have continuously matched the committed state; empty otherwise,
+ *     and unless it has asked to leave
  * @param wantsOut the reason why it asks to leave service; empty if it does not
  * @param returning true from the end of its recovery period until it is back in service
  * @param blind the nodes that cannot reach any member of a pool that the others see up

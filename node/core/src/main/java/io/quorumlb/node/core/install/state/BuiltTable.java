@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.install.state;
 
 import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PreviousOwners;
@@ -29,6 +30,12 @@ public record BuiltTable(
         PreviousOwners previousOwners,
         SortedMap<Integer, TableMember> deleted,
         Optional<UpgradeTable> upgradeTable) {
+    /** The tables with another digest than the committed one. */
+    public static final IdFilter<BuiltTable> MISMATCHED = new IdFilter<>(table -> !table.asExpected());
+
+    /** The tables with deleted members that keep connections. */
+    public static final IdFilter<BuiltTable> WITH_DELETED = new IdFilter<>(table -> !table.deleted.isEmpty());
+
     /**
      * A table that is built alongside the current one and not in use yet.
      *

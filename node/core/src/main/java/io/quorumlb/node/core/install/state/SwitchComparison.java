@@ -5,6 +5,8 @@ import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -136,6 +138,57 @@ public record SwitchComparison(
                 .ifPresent(intent -> intent.pools().forEach(pool -> pools.put(pool.id(), pool)));
         known.ifPresent(lastMatched -> pools.keySet().removeAll(lastMatched.suspects()));
         return pools;
+    }
+
+    /** Returns a pool if its flows are verified. */
+    public Optional<ServedPool> verifiedPool(int id) {
+        if (!suspects().contains(id)) {
+            for (ServedPool pool : knownPools()) {
+                if (pool.id() == id) {
+                    return Optional.of(pool);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns at least the IDs for which {@link #verifiedPool} differs from an earlier comparison. */
+    @SuppressWarnings("ReferenceEquality") // Unchanged pools are shared, and an equal copy only adds an ID.
+    public SortedSet<Integer> verifiedPoolsChangedSince(SwitchComparison earlier) {
+        SortedSet<Integer> changed = new TreeSet<>();
+        if (this == earlier) {
+            return changed;
+        }
+        changed.addAll(suspects());
+        for (int id : earlier.suspects()) {
+            if (!changed.remove(id)) {
+                changed.add(id);
+            }
+        }
+        List<ServedPool> before = earlier.knownPools();
+        List<ServedPool> now = knownPools();
+        int shared = Math.min(before.size(), now.size());
+        for (int at = 0; before != now && at < shared; at++) {
+            if (before.get(at) != now.get(at)) {
+                changed.add(before.get(at).id());
+                changed.add(now.get(at).id());
+            }
+        }
+        before.subList(shared, before.size()).forEach(pool -> changed.add(pool.id()));
+        now.subList(shared, now.size()).forEach(pool -> changed.add(pool.id()));
+        return changed;
+    }
+
+    private List<ServedPool> knownPools() {
+        return basis.filter(Basis::current)
+                .map(Basis::intent)
+                .or(() -> verified)
+                .map(SwitchIntent::pools)
+                .orElse(List.of());
+    }
+
+    private SortedSet<Integer> suspects() {
+        return basis.filter(Basis::current).map(Basis::suspects).orElse(Collections.emptySortedSet());
     }
 
     /** Returns the listeners whose flows are verified, by ID. */

@@ -1,7 +1,9 @@
 package io.quorumlb.node.core.leader.state;
 
 import io.quorumlb.consensus.model.IdMap;
+import io.quorumlb.node.core.memo.Deadlines;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /**
@@ -9,16 +11,22 @@ import java.util.Optional;
  *
  * @param members by ID
  * @param pools by ID
- * @param scannedAt the time of the last scan
- * @param basis the inputs of that scan; empty before the first
+ * @param due the time of each pool's next scan
+ * @param pausedUntil the end of the pause after a scan that left due pools
+ * @param batchUntil the time at which the writes of the current batch are planned
+ * @param basis the inputs at the last check; empty before the first
  * @param leaderTerm this node's current term as leader; empty if it does not lead
  */
+@RecordBuilder
 public record PlanningState(
         IdMap<MemberHistory> members,
         IdMap<PoolHistory> pools,
-        MonotonicTime scannedAt,
+        Deadlines due,
+        MonotonicTime pausedUntil,
+        MonotonicTime batchUntil,
         Optional<PlanningBasis> basis,
-        Optional<LeaderTerm> leaderTerm) {
+        Optional<LeaderTerm> leaderTerm)
+        implements PlanningStateBuilder.With {
     /**
      * One term of leadership.
      *
@@ -28,7 +36,8 @@ public record PlanningState(
     public record LeaderTerm(long term, MonotonicTime since) {}
 
     public static PlanningState initial(MonotonicTime now) {
-        return new PlanningState(IdMap.empty(), IdMap.empty(), now, Optional.empty(), Optional.empty());
+        return new PlanningState(
+                IdMap.empty(), IdMap.empty(), Deadlines.NONE, now, now, Optional.empty(), Optional.empty());
     }
 
     public MemberHistory member(int id, MonotonicTime now) {
@@ -41,12 +50,6 @@ public record PlanningState(
     }
 
     public PlanningState withPool(int id, PoolHistory history) {
-        return history.equals(pools.get(id))
-                ? this
-                : new PlanningState(members, pools.with(id, history), scannedAt, basis, leaderTerm);
-    }
-
-    public PlanningState withMembers(IdMap<MemberHistory> other) {
-        return new PlanningState(other, pools, scannedAt, basis, leaderTerm);
+        return withPools(pools.with(id, history));
     }
 }

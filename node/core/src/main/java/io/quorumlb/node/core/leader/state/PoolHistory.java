@@ -81,16 +81,7 @@ public record PoolHistory(
      * @param view the health input
      * @param plan the result
      */
-    public record Planned(long revision, long generation, PoolView view, Plan plan) {
-        private boolean isTimeDependent() {
-            return view.phase() != PoolView.Phase.FREE
-                    || !view.disputed().isEmpty()
-                    || !view.newlyDisputed().isEmpty()
-                    || !view.flapping().isEmpty()
-                    || !plan.holds().isEmpty()
-                    || plan instanceof Plan.Commit;
-        }
-    }
+    public record Planned(long revision, long generation, PoolView view, Plan plan) {}
 
     public PoolHistory {
         recentFailures = Collections.unmodifiableSortedMap(new TreeMap<>(recentFailures));
@@ -98,11 +89,9 @@ public record PoolHistory(
         appliedAt = Collections.unmodifiableSortedMap(appliedAt);
     }
 
-    /** Returns true if the pool's plan may change with time alone. */
-    public boolean isTimeDependent(boolean leads) {
-        return !recentFailures.isEmpty()
-                || !holds.isEmpty()
-                || (leads && planned.map(Planned::isTimeDependent).orElse(true));
+    /** Returns true if the last plan was a new generation. */
+    public boolean hasPendingCommit() {
+        return planned.filter(last -> last.plan() instanceof Plan.Commit).isPresent();
     }
 
     /** Drops the failures that are older than the window. Returns the same instance if there are none. */

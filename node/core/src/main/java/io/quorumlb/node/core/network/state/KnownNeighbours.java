@@ -3,6 +3,7 @@ package io.quorumlb.node.core.network.state;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.memo.Deadlines;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.time.TokenBucket;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -21,7 +22,8 @@ import java.util.TreeSet;
  * @param deleted the addresses of deleted members that still have connections
  * @param byKey the state of each neighbour
  * @param requestBudget the rate limit for ARP and ND requests
- * @param nextScan the time of the next scan
+ * @param nextScan the earliest time of the next scan
+ * @param due no request or evaluation is due before this time
  * @param changes the number of MAC address changes since the process started
  * @param version changes whenever a MAC address is added, changed or removed
  */
@@ -32,6 +34,7 @@ public record KnownNeighbours(
         SortedMap<NeighbourKey, Neighbour> byKey,
         TokenBucket requestBudget,
         MonotonicTime nextScan,
+        MonotonicTime due,
         long changes,
         long version)
         implements KnownNeighboursBuilder.With {
@@ -41,7 +44,8 @@ public record KnownNeighbours(
     }
 
     public static KnownNeighbours none(MonotonicTime now) {
-        return new KnownNeighbours(Optional.empty(), new TreeSet<>(), new TreeMap<>(), new TokenBucket(now), now, 0, 0);
+        return new KnownNeighbours(
+                Optional.empty(), new TreeSet<>(), new TreeMap<>(), new TokenBucket(now), now, now, 0, 0);
     }
 
     /** Returns the MAC address to use for an address. */
@@ -56,6 +60,7 @@ public record KnownNeighbours(
         return with().model(Optional.of(other))
                 .deleted(nowDeleted)
                 .byKey(others)
+                .due(nextScan)
                 .version(version + 1)
                 .build();
     }
@@ -94,7 +99,12 @@ public record KnownNeighbours(
                 .allMatch(entry -> Optional.ofNullable(byKey.get(entry.getKey()))
                         .flatMap(Neighbour::mac)
                         .equals(entry.getValue().mac()));
-        return with().byKey(all).version(same ? version : version + 1).build();
+        MonotonicTime earliest =
+                others.values().stream().map(other -> other.polling().due()).reduce(due, Deadlines::earlier);
+        return with().byKey(all)
+                .due(earliest)
+                .version(same ? version : version + 1)
+                .build();
     }
 
     public KnownNeighbours changed() {

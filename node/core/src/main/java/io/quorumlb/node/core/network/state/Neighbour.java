@@ -71,6 +71,11 @@ public record Neighbour(
             return new Polling(requestedAt, Optional.empty(), next, timeouts, conflicts);
         }
 
+        /** Returns the time of the next evaluation or request. */
+        public MonotonicTime due() {
+            return evaluateAt.orElse(next);
+        }
+
         public Polling soon(MonotonicTime now) {
             return next.reached(now) ? new Polling(requestedAt, evaluateAt, now, unanswered, contested) : this;
         }

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.report.state;
 
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -55,7 +56,7 @@ public record NodeReport(
     private static final String STOPPED = "has stopped: ";
 
     public NodeReport {
-        pools = List.copyOf(pools);
+        pools = pools instanceof PoolReportList ? pools : List.copyOf(pools);
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
         problems = List.copyOf(problems);
         defects = List.copyOf(defects);
@@ -63,11 +64,9 @@ public record NodeReport(
 
     /** Returns true if every pool is verified, except those that a defect keeps from being installed. */
     public boolean settled() {
-        return pools.stream()
-                .allMatch(pool -> pool.state() == InstallState.CONVERGED
-                        || (pool.state() == InstallState.INSTALLING
-                                && defects.stream()
-                                        .anyMatch(defect -> defect.concerns(Defect.Scope.POOL, pool.poolId()))));
+        return PoolReport.UNCONVERGED.values(poolsById()).stream()
+                .allMatch(pool -> pool.state() == InstallState.INSTALLING
+                        && defects.stream().anyMatch(defect -> defect.concerns(Defect.Scope.POOL, pool.poolId())));
     }
 
     /** Returns the problem text of a node that is about to exit. Peers of all releases match its prefix. */
@@ -103,5 +102,15 @@ public record NodeReport(
         return with().datapath(datapath.withReadBackAge(readBackAge))
                 .peers(peerAges)
                 .build();
+    }
+
+    /** Returns the pools' reports by ID. */
+    public IdMap<PoolReport> poolsById() {
+        return PoolReportList.byId(pools);
+    }
+
+    /** Returns this report with other pools, without copying them. */
+    public NodeReport withPoolsById(IdMap<PoolReport> reports) {
+        return withPools(new PoolReportList(reports));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.report.state;
 
+import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.plan.Hold;
 import io.quorumlb.maglev.Digest;
 import java.util.List;
@@ -34,6 +35,13 @@ public record PoolReport(
         Optional<Digest> upgradeDigest,
         boolean hasOlderConnections,
         long handoverRevision) {
+    /** The pools in any state but {@link InstallState#CONVERGED}. */
+    public static final IdFilter<PoolReport> UNCONVERGED = new IdFilter<>(pool -> pool.state != InstallState.CONVERGED);
+
+    /** The pools whose table was built with another digest than the committed one. */
+    public static final IdFilter<PoolReport> MISMATCHED =
+            new IdFilter<>(pool -> pool.built.isPresent() && !pool.built.equals(pool.expected));
+
     public PoolReport {
         holds = List.copyOf(holds);
     }

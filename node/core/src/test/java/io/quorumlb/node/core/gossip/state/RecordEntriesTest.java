@@ -54,7 +54,7 @@ class RecordEntriesTest {
                     model.values().stream()
                             .filter(entry -> is(entry, Health.DOWN, Suspicion.NONE))
                             .count(),
-                    entries.down());
+                    entries.down().size());
             assertEquals(
                     model.values().stream()
                             .filter(entry -> entry.key().kind() == EntryKey.MEMBER)

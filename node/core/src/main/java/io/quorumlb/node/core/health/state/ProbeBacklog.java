@@ -1,0 +1,16 @@
+package io.quorumlb.node.core.health.state;
+
+import io.quorumlb.node.core.memo.Deadlines;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.util.Optional;
+
+/**
+ * The members whose probe is due and waits for room, each with the start of its wait.
+ *
+ * @param probed the members that were probed before
+ * @param unprobed the members that wait for their first probe
+ * @param nextBatch the time at which more first probes start even if the earlier ones have not finished
+ */
+public record ProbeBacklog(Deadlines probed, Deadlines unprobed, Optional<MonotonicTime> nextBatch) {
+    static final ProbeBacklog NONE = new ProbeBacklog(Deadlines.NONE, Deadlines.NONE, Optional.empty());
+}

@@ -1,0 +1,39 @@
+package io.quorumlb.node.core.leader;
+
+import io.quorumlb.consensus.model.IdSummary;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.node.core.leader.state.MemberHistory;
+import io.quorumlb.node.core.memo.Deadlines;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Delays the first generation of a pool in a large apply until its members have verdicts. Each of hundreds of pools
+ * would otherwise get an empty table, and then one for every few members that pass their first check.
+ */
+final class FirstVerdicts {
+    /** With fewer members that never had a verdict, the extra generations cost little and no pool waits. */
+    private static final int UNDECIDED_MIN = 200;
+
+    private static final Duration WAIT_MAX = Duration.ofSeconds(15);
+
+    private static final IdSummary<MemberHistory, Integer> UNDECIDED =
+            new IdSummary<>(history -> history.decided().isEmpty() ? 1 : 0, Integer::sum);
+
+    private FirstVerdicts() {}
+
+    /** Returns the end of the pool's wait; empty if it may be planned now. */
+    static Optional<MonotonicTime> awaitedUntil(StepContext step, Pool pool) {
+        if (step.log.cluster().generationNumber(pool.id()) > 0
+                || UNDECIDED.of(step.planning.members()).orElse(0) < UNDECIDED_MIN) {
+            return Optional.empty();
+        }
+        return step.log.cluster().model().presentMembersOf(pool.id()).stream()
+                .flatMap(member -> step.planning.member(member.id(), step.now).undecidedSince().stream())
+                .reduce(Deadlines::earlier)
+                .map(since -> since.plus(WAIT_MAX))
+                .filter(end -> !step.now.reached(end));
+    }
+}

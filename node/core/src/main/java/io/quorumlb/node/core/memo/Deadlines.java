@@ -1,0 +1,57 @@
+package io.quorumlb.node.core.memo;
+
+import io.quorumlb.consensus.model.IdMap;
+import io.quorumlb.consensus.model.IdSummary;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.util.List;
+
+/**
+ * One time per ID. Finding the due IDs does not visit the others.
+ *
+ * @param byId the times
+ */
+public record Deadlines(IdMap<MonotonicTime> byId) {
+    public static final Deadlines NONE = new Deadlines(IdMap.empty());
+
+    private static final IdSummary<MonotonicTime, MonotonicTime> EARLIEST =
+            new IdSummary<>(time -> time, Deadlines::earlier);
+
+    /** Returns the earlier of two times. */
+    public static MonotonicTime earlier(MonotonicTime one, MonotonicTime other) {
+        return one.nanos() - other.nanos() <= 0 ? one : other;
+    }
+
+    /** Sets the time of an ID. */
+    public Deadlines with(int id, MonotonicTime time) {
+        return new Deadlines(byId.with(id, time));
+    }
+
+    /** Sets the time of an ID, unless it has an earlier one. */
+    public Deadlines noLaterThan(int id, MonotonicTime time) {
+        return with(id, earlier(byId.getOrDefault(id, time), time));
+    }
+
+    public Deadlines without(int id) {
+        return new Deadlines(byId.without(id));
+    }
+
+    public boolean isEmpty() {
+        return byId.isEmpty();
+    }
+
+    /** Returns true if any time is reached. */
+    public boolean isDue(MonotonicTime now) {
+        return EARLIEST.of(byId).filter(now::reached).isPresent();
+    }
+
+    /** Returns the IDs whose time is reached, in ascending order. */
+    public List<Integer> due(MonotonicTime now) {
+        return EARLIEST.select(byId, now::reached, Integer.MAX_VALUE);
+    }
+
+    /** Returns the lowest ID with the earliest time. There must be one. */
+    public int first() {
+        long earliest = EARLIEST.of(byId).orElseThrow().nanos();
+        return EARLIEST.select(byId, time -> time.nanos() == earliest, 1).getFirst();
+    }
+}

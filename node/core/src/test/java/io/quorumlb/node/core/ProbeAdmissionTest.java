@@ -1,0 +1,86 @@
+package io.quorumlb.node.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.monitor.HealthMonitor;
+import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.node.core.health.state.ProbeTarget;
+import io.quorumlb.node.core.state.NodeEffect;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+
+/** One node with more members than it may probe at once. */
+class ProbeAdmissionTest {
+    private static final int MEMBERS = 2100;
+    private static final int POOL_SIZE = 50;
+
+    private final SimCluster cluster = SimCluster.converged();
+    private final NodeDriver node = cluster.node(ClusterFixture.N2);
+
+    ProbeAdmissionTest() {
+        cluster.node(ClusterFixture.N1).frozen = true;
+        cluster.node(ClusterFixture.N3).frozen = true;
+        HealthMonitor monitor = new HealthMonitor(
+                ClusterFixture.MONITOR.check(),
+                OptionalInt.empty(),
+                Duration.ofMinutes(2),
+                Duration.ofSeconds(5),
+                1,
+                3,
+                Duration.ofSeconds(1));
+        List<Command.Edit> edits = new ArrayList<>();
+        for (int i = 0; i < MEMBERS; i++) {
+            String pool = "p" + i / POOL_SIZE;
+            if (i % POOL_SIZE == 0) {
+                edits.add(new Command.CreatePool(TestObjects.pool(0, pool, HashAlgoVersion.V2, 256, monitor)));
+            }
+            edits.add(new Command.CreateMember(
+                    pool,
+                    "p2",
+                    new Member(0, 0, 0, "m" + i, MemberKey.parse("10.20.0.2:" + (10_000 + i)), 1, AdminState.ENABLED)));
+        }
+        cluster.log.operator(new Command.Batch(edits));
+    }
+
+    private long probed() {
+        return node.wanted(NodeEffect.Probe.class).stream()
+                .map(NodeEffect.Probe::target)
+                .filter(target -> target.key().port() >= 10_000)
+                .map(ProbeTarget::memberId)
+                .distinct()
+                .count();
+    }
+
+    @Test
+    void firstProbesFollowEachOtherInBatches() {
+        cluster.run(Duration.ofMillis(20));
+        assertEquals(128, probed());
+        cluster.run(Duration.ofMillis(400));
+        assertEquals(MEMBERS, probed());
+    }
+
+    @Test
+    void probesBeyondTheLimitStartWhenOthersTimeOut() {
+        node.silent.addAll(cluster.log.state().model().members().tailMap(5).keySet());
+        cluster.run(Duration.ofSeconds(4));
+        assertTrue(probed() > 1890 && probed() <= 1900, probed() + " in flight");
+        cluster.run(Duration.ofSeconds(2));
+        assertEquals(MEMBERS, probed());
+    }
+
+    @Test
+    void lostResultsFreeTheirRoom() {
+        node.muted.add(NodeEffect.Probe.class);
+        cluster.run(Duration.ofSeconds(8));
+        assertEquals(MEMBERS, probed());
+    }
+}
