@@ -3,6 +3,7 @@ package io.quorumlb.ovs.flow;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -168,12 +169,17 @@ public final class FlowSet extends AbstractMap<FlowKey, InstalledFlow> {
                 .sorted()
                 .toArray();
         keys.removeIf(key -> SlotFlows.position(key) >= 0);
+        var tables = new BitSet();
+        keys.forEach(key -> tables.set(key.table()));
         Set<FlowKey> otherKeys = new HashSet<>(keys);
         for (PoolFlows pool : pools) {
             pool.slots().collectCookies(positions, cookies);
             pool.others().forEach((key, installed) -> {
                 // A flow with a timeout can have the key of a slot.
-                if (otherKeys.contains(key) || Arrays.binarySearch(positions, SlotFlows.position(key)) >= 0) {
+                long position = SlotFlows.position(key);
+                if (position >= 0
+                        ? Arrays.binarySearch(positions, position) >= 0
+                        : tables.get(key.table()) && otherKeys.contains(key)) {
                     cookies.add(installed.flow().cookie());
                 }
             });

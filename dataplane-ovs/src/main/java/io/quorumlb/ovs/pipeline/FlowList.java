@@ -7,6 +7,7 @@ import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.SlotFlows;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ final class FlowList {
     private final List<Flow> flows = new ArrayList<>();
     private final Map<FlowKey, Flow> byKey = new HashMap<>();
     private final SortedMap<Integer, SlotFlows> slots = new TreeMap<>();
+    private final BitSet usedTables = new BitSet();
 
     /**
      * Adds a flow and ignores a duplicate. Two listeners may need the same flow, and a member that was deleted and
@@ -35,6 +37,7 @@ final class FlowList {
         Flow other = byKey.putIfAbsent(flow.key(), flow);
         if (other == null) {
             flows.add(flow);
+            usedTables.set(flow.key().table());
         } else if (!other.instructions().equals(flow.instructions())) {
             throw new IllegalArgumentException("two flows have the same key: %s and %s".formatted(other, flow));
         }
@@ -52,7 +55,7 @@ final class FlowList {
 
     /** Returns true if the table has a flow. */
     boolean uses(PipelineTable table) {
-        return flows.stream().anyMatch(flow -> flow.key().table() == table.id());
+        return usedTables.get(table.id());
     }
 
     List<Flow> flows() {

@@ -153,6 +153,7 @@ final class ListenerFlows {
      */
     private static SortedMap<Integer, Integer> depths(List<ServedListener> listeners) {
         List<Range> ranges = listeners.stream()
+                .filter(listener -> listener.singlePort().isEmpty())
                 .flatMap(listener -> listener.traffic()
                                         instanceof Traffic.Ports(var transport, PortRange(int first, int last), var _)
                                 && first != last

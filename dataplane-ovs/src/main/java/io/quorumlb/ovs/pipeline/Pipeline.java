@@ -1,19 +1,21 @@
 package io.quorumlb.ovs.pipeline;
 
 import io.quorumlb.net.Forwarding;
-import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.EnumMap;
-import java.util.Iterator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 
 /**
  * Builds the flows for a {@link SwitchIntent}. Listeners, slots and egress are the same in all forwarding modes; {@link
@@ -45,8 +47,22 @@ public final class Pipeline {
     private final FlowList flows = new FlowList();
     private final Map<Forwarding, ForwardingFlows> modes = new EnumMap<>(Forwarding.class);
 
-    private Pipeline(SwitchIntent intent) {
+    private final Map<Integer, List<ServedListener>> listenersByPool = new HashMap<>();
+
+    private Pipeline(SwitchIntent intent, IntPredicate pools) {
         this.intent = intent;
+        for (ServedListener listener : intent.listeners()) {
+            if (listener.reachesOtherPools() || pools.test(listener.poolId())) {
+                listener.pools()
+                        .forEach(pool -> listenersByPool
+                                .computeIfAbsent(pool, _ -> new ArrayList<>())
+                                .add(listener));
+            }
+        }
+    }
+
+    private List<ServedListener> listenersOf(ServedPool pool) {
+        return listenersByPool.getOrDefault(pool.id(), List.of());
     }
 
     /**
@@ -56,16 +72,17 @@ public final class Pipeline {
      *     replies, or a member's address family differs from its VIP's
      */
     public static List<Flow> flows(SwitchIntent intent) {
-        return build(intent).flows();
+        return build(intent, _ -> true).flows();
     }
 
     /** Returns the result of {@link #flows(SwitchIntent)} in compact form. */
     public static FlowSet flowSet(SwitchIntent intent) {
-        return build(intent).toSet();
+        return build(intent, _ -> true).toSet();
     }
 
-    private static FlowList build(SwitchIntent intent) {
-        var pipeline = new Pipeline(intent);
+    /** Builds at least the flows of the selected pools and those of no pool. */
+    private static FlowList build(SwitchIntent intent, IntPredicate selected) {
+        var pipeline = new Pipeline(intent, _ -> true);
         BASE_TABLES.forEach(pipeline.flows::addMiss);
         IngressFlows.add(intent, pipeline.flows);
         NeighbourAnnouncementFlows.add(intent, pipeline.flows);
@@ -82,32 +99,45 @@ public final class Pipeline {
             SourceNatReplyFlows.addRelays(intent, pipeline.flows);
         }
         SlotFunctions.fingerprint().forEach(pipeline.flows::add);
-        intent.pools().forEach(pipeline::addPool);
+        intent.pools().stream().filter(pool -> selected.test(pool.id())).forEach(pipeline::addPool);
+        // One pool with a shared member port brings the tables for all of them into use.
+        for (ServedPool pool : intent.pools()) {
+            if (!selected.test(pool.id())
+                    && !pipeline.flows.uses(PipelineTable.ANSWERING_VIP)
+                    && SharedPorts.exist(pool, pipeline.listenersOf(pool))) {
+                pipeline.addPool(pool);
+            }
+        }
         pipeline.addSharedPorts();
         EgressFlows.addShared(intent, pipeline.flows);
         return pipeline.flows;
     }
 
     /**
-     * Returns the desired flows whose cookies name one of the pools.
+     * Returns the desired flows whose cookies name one of the pools. Pool 0 stands for the flows of no pool.
      *
      * @throws IllegalArgumentException as {@link #flows(SwitchIntent)}, for these pools
      */
     public static FlowSet flowSet(SwitchIntent intent, SortedSet<Integer> pools) {
-        var pipeline = new Pipeline(intent);
+        if (pools.contains(0)) {
+            return build(intent, pools::contains).toSet().only(pools);
+        }
+        var selected = new BitSet();
+        pools.forEach(selected::set);
+        var pipeline = new Pipeline(intent, selected::get);
         ListenerFlows.add(
                 intent,
                 intent.listeners().stream()
-                        .filter(listener -> pools.contains(listener.poolId()))
+                        .filter(listener -> selected.get(listener.poolId()))
                         .toList(),
                 pipeline.flows);
-        intent.pools().stream().filter(pool -> pools.contains(pool.id())).forEach(pipeline::addPool);
+        pools.forEach(id -> intent.pool(id).ifPresent(pipeline::addPool));
         return pipeline.flows.toSet();
     }
 
     /**
-     * Returns the pools whose flows may differ between two intents; all other flows are the same in both. Empty if
-     * flows that belong to no pool may differ too.
+     * Returns the pools whose flows may differ between two intents; all other flows are the same in both. Pool 0
+     * stands for the flows of no pool. With it, flows may also move between the other pools. Empty if any flow may differ.
      */
     public static Optional<SortedSet<Integer>> changedPools(SwitchIntent before, SwitchIntent after) {
         boolean sameEnvironment = before.uplink().equals(after.uplink())
@@ -119,36 +149,9 @@ public final class Pipeline {
                 && before.zones().equals(after.zones())
                 && before.segmentClients() == after.segmentClients()
                 && before.replication().equals(after.replication())
-                && before.probes().equals(after.probes())
-                && before.pools().size() == after.pools().size();
-        SortedSet<Integer> changed = new TreeSet<>();
-        Iterator<ServedPool> others = after.pools().iterator();
-        for (ServedPool pool : sameEnvironment ? before.pools() : List.<ServedPool>of()) {
-            ServedPool other = others.next();
-            // The announcement flows for member addresses and a mode's shared flows belong to no pool, and a fallback
-            // depends on which pools exist.
-            if (!pool.equals(other)) {
-                if (other.id() != pool.id()
-                        || other.forwarding() != pool.forwarding()
-                        || other.affinity().isPresent() != pool.affinity().isPresent()
-                        || other.tracking().isPresent() != pool.tracking().isPresent()
-                        || !locations(pool).equals(locations(other))) {
-                    return Optional.empty();
-                }
-                changed.add(pool.id());
-            }
-        }
-        return sameEnvironment ? Optional.of(changed) : Optional.empty();
+                && before.probes().equals(after.probes());
+        return sameEnvironment ? PoolDifference.between(before, after) : Optional.empty();
     }
-
-    private static List<MemberLocation> locations(ServedPool pool) {
-        return pool.members().stream()
-                .map(member -> new MemberLocation(member.segment(), member.address(), member.port()))
-                .toList();
-    }
-
-    /** A member's location. The port matters because a shared port brings further tables into use. */
-    private record MemberLocation(String segment, IpAddress address, int port) {}
 
     /** Returns the flows that carry the node's local traffic, such as probes, on one port. */
     public static List<Flow> localTraffic(Port port) {
@@ -180,9 +183,7 @@ public final class Pipeline {
     }
 
     private void addPool(ServedPool pool) {
-        List<ServedListener> listeners = intent.listeners().stream()
-                .filter(listener -> listener.reaches(pool.id()))
-                .toList();
+        List<ServedListener> listeners = listenersOf(pool);
         listeners.forEach(listener -> SlotFunctions.add(intent, pool, listener, flows));
         SegmentClientFlows.addRejection(intent, pool, flows);
         SlotSets.add(pool, listeners, flows);

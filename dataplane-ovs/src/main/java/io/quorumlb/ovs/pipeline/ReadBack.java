@@ -82,7 +82,7 @@ public final class ReadBack {
     }
 
     /**
-     * Returns the pools that a delta affects; empty if it changes a meter, or a flow that belongs to no pool.
+     * Returns the pools that a delta affects, with 0 for the flows of no pool; empty if it changes a meter.
      *
      * @param installed our flows before the change
      */
@@ -94,7 +94,7 @@ public final class ReadBack {
         delta.putGroups().forEach(group -> pools.add(SlotFunctions.poolOf(group.id())));
         delta.deleteGroups().forEach(group -> pools.add(SlotFunctions.poolOf(group)));
         installed.cookiesTouchedBy(delta).forEach(cookie -> pools.add(Cookie.pool(cookie)));
-        return pools.contains(0) ? Optional.empty() : Optional.of(pools);
+        return Optional.of(pools);
     }
 
     /**

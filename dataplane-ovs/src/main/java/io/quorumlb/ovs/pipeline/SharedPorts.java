@@ -74,9 +74,12 @@ final class SharedPorts {
     }
 
     private static boolean sharesPort(SwitchIntent intent, ServedListener listener, ServedPool pool) {
-        List<ServedListener> others = intent.listeners().stream()
-                .filter(other -> other.id() != listener.id() && other.reaches(pool.id()))
-                .toList();
+        List<ServedListener> others = new ArrayList<>();
+        for (ServedListener other : intent.listeners()) {
+            if (other.reaches(pool.id()) && other.id() != listener.id()) {
+                others.add(other);
+            }
+        }
         return !others.isEmpty()
                 && pool.members().stream()
                         .mapToInt(ServedMember::port)

@@ -246,6 +246,19 @@ public record SwitchIntent(
                     || (handover.isPresent() && handover.get().pools().contains(pool));
         }
 
+        /** Returns true if the listener may reach a pool besides its own. */
+        boolean reachesOtherPools() {
+            return fallback.isPresent() || handover.isPresent();
+        }
+
+        /** Returns the pools that the listener {@linkplain #reaches reaches}. */
+        SortedSet<Integer> pools() {
+            SortedSet<Integer> pools = new TreeSet<>(List.of(poolId));
+            fallback.ifPresent(pools::add);
+            handover.ifPresent(running -> pools.addAll(running.pools()));
+            return pools;
+        }
+
         /** Returns true if the pool is the listener's fallback pool. */
         public boolean fallsBackTo(int pool) {
             return fallback.isPresent() && fallback.get() == pool;

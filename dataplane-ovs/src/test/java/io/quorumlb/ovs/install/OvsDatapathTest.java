@@ -26,7 +26,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -277,16 +278,15 @@ class OvsDatapathTest {
     }
 
     @Test
-    void aSwitchThatFallsSilentIsNoticedWithoutACall() throws DatapathException {
+    void aSwitchThatFallsSilentIsNoticedWithoutACall() throws DatapathException, InterruptedException {
         var bridge = new OvsBridge(directory, PrivateSwitch.BRIDGE, Duration.ofSeconds(20), Duration.ofSeconds(2));
-        try (var datapath = new OvsDatapath(bridge, OURS, SwitchWatcher.none(), Optional::empty)) {
+        var lost = new Semaphore(0);
+        try (var datapath =
+                new OvsDatapath(bridge, OURS, new SwitchWatcher(() -> {}, _ -> lost.release()), Optional::empty)) {
             var _ = datapath.readBack();
             ovs.freeze();
             try {
-                long limit = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-                while (datapath.connected() && System.nanoTime() < limit) {
-                    LockSupport.parkNanos(1_000_000);
-                }
+                assertTrue(lost.tryAcquire(30, TimeUnit.SECONDS));
                 assertFalse(datapath.connected());
             } finally {
                 ovs.thaw();

@@ -16,6 +16,7 @@ import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.pipeline.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
@@ -29,9 +30,11 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -75,6 +78,36 @@ class PipelineDifferenceTest {
             }
         }
         assertTrue(scoped > WALKS && whole > WALKS, "%d scoped, %d whole".formatted(scoped, whole));
+    }
+
+    @Test
+    void addingOrRemovingAPoolOrAMemberChangesOnlyThatPoolAndTheSharedFlows() {
+        int scoped = 0;
+        for (SwitchIntent intent : PipelineDocumentTest.INTENTS) {
+            FlowSet all = Pipeline.flowSet(intent);
+            var shared = new TreeSet<>(List.of(0));
+            assertEquals(all.only(shared), Pipeline.flowSet(intent, shared));
+            for (ServedPool pool : intent.pools()) {
+                ServedPool smaller = pool.with(pool.members().stream().skip(1).toList());
+                for (SwitchIntent other : List.of(
+                        with(intent, intent.pools().indexOf(pool), smaller),
+                        with(
+                                intent,
+                                intent.pools().stream()
+                                        .filter(kept -> kept.id() != pool.id())
+                                        .toList()))) {
+                    Optional<SortedSet<Integer>> pools = Pipeline.changedPools(intent, other);
+                    assertEquals(pools, Pipeline.changedPools(other, intent));
+                    if (pools.isPresent()) {
+                        scoped++;
+                        FlowSet reduced = Pipeline.flowSet(other);
+                        assertEquals(reduced, all.with(pools.get(), Pipeline.flowSet(other, pools.get())));
+                        assertEquals(all, reduced.with(pools.get(), Pipeline.flowSet(intent, pools.get())));
+                    }
+                }
+            }
+        }
+        assertTrue(scoped > PipelineDocumentTest.INTENTS.size());
     }
 
     private static void assertSame(SwitchIntent before, SwitchIntent after, SortedSet<Integer> pools, String where) {

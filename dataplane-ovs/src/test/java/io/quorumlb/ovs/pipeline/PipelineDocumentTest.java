@@ -47,30 +47,32 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the pages in docs/internals/pipeline with the code. */
 class PipelineDocumentTest {
-    private static final List<Flow> FLOWS = Stream.of(
-                    DualStackFixture.intent(),
-                    withoutNeighbours(DualStackFixture.intent()),
-                    handingOver(DualStackFixture.intent(), DatapathType.NETDEV),
-                    handingOver(DualStackFixture.intent(), DatapathType.SYSTEM),
-                    remembering(Optional.of(PoolChanges.elders(first()))),
-                    remembering(Optional.empty()),
-                    replicated(DatapathType.NETDEV),
-                    replicated(DatapathType.SYSTEM),
-                    withAffinity(Forwarding.NAT),
-                    withAffinity(Forwarding.SOURCE_NAT),
-                    ownedVip(1),
-                    ownedVip(2),
-                    sharing(IpFamily.IPV4),
-                    sharing(IpFamily.IPV6),
-                    sharingReplicated(),
-                    directAndLimited(),
-                    sourceNat(IpFamily.IPV6, DatapathType.NETDEV, true),
-                    sourceNat(IpFamily.IPV4, DatapathType.SYSTEM, false),
-                    EmptyPoolFixture.empty(_ -> new EmptyPolicy.FailOpen()),
-                    EmptyPoolFixture.empty(_ -> new EmptyPolicy.Reject()),
-                    EmptyPoolFixture.empty(EmptyPoolFixture::fallback))
-            .flatMap(intent -> Pipeline.flows(intent).stream())
-            .toList();
+    /** Together these produce every kind of flow. */
+    static final List<SwitchIntent> INTENTS = List.of(
+            DualStackFixture.intent(),
+            withoutNeighbours(DualStackFixture.intent()),
+            handingOver(DualStackFixture.intent(), DatapathType.NETDEV),
+            handingOver(DualStackFixture.intent(), DatapathType.SYSTEM),
+            remembering(Optional.of(PoolChanges.elders(first()))),
+            remembering(Optional.empty()),
+            replicated(DatapathType.NETDEV),
+            replicated(DatapathType.SYSTEM),
+            withAffinity(Forwarding.NAT),
+            withAffinity(Forwarding.SOURCE_NAT),
+            ownedVip(1),
+            ownedVip(2),
+            sharing(IpFamily.IPV4),
+            sharing(IpFamily.IPV6),
+            sharingReplicated(),
+            directAndLimited(),
+            sourceNat(IpFamily.IPV6, DatapathType.NETDEV, true),
+            sourceNat(IpFamily.IPV4, DatapathType.SYSTEM, false),
+            EmptyPoolFixture.empty(_ -> new EmptyPolicy.FailOpen()),
+            EmptyPoolFixture.empty(_ -> new EmptyPolicy.Reject()),
+            EmptyPoolFixture.empty(EmptyPoolFixture::fallback));
+
+    private static final List<Flow> FLOWS =
+            INTENTS.stream().flatMap(intent -> Pipeline.flows(intent).stream()).toList();
 
     /** Returns a node with a source NAT pool that has a drained member, and with two source addresses. */
     private static SwitchIntent sourceNat(IpFamily family, DatapathType datapath, boolean filling) {

@@ -111,7 +111,7 @@ final class StepScheduler {
 
     private static void schedule(
             StepContext step, MonotonicTime activeUntil, Optional<Duration> slack, MonotonicTime tasksRanAt) {
-        MonotonicTime wakeAt = tasksRanAt.plus(slack.orElse(ACTIVE_PERIOD));
+        MonotonicTime wakeAt = step.continues ? step.now : tasksRanAt.plus(slack.orElse(ACTIVE_PERIOD));
         if (slack.isPresent()) {
             wakeAt = wakeAt.min(step.gossip.nextHeartbeat());
             wakeAt = PeerPathProbe.nextTimeout(step).map(wakeAt::min).orElse(wakeAt);

@@ -172,6 +172,17 @@ class ManyPoolsTest {
         assertEquals(0, converged(), "what others did meanwhile is not known");
     }
 
+    @Test
+    void newMemberLeavesTheOtherPoolsVerified() {
+        n2.muted.add(NodeEffect.ChangeSwitch.class);
+        cluster.log.operator(new Command.CreateMember(
+                "p7", "p2", new Member(0, 0, 0, "new", MemberKey.parse("10.20.0.77:80"), 1, AdminState.ENABLED)));
+        cluster.until(() -> !changes().isEmpty(), Duration.ofSeconds(10));
+        assertTrue(changes().getFirst().contains(0), "its announcements need a shared flow");
+        cluster.run(TICK);
+        assertEquals(POOLS, converged());
+    }
+
     private List<SortedSet<Integer>> parts() {
         return n2.wanted(NodeEffect.ReadPools.class).stream()
                 .map(NodeEffect.ReadPools::pools)

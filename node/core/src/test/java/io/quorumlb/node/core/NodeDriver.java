@@ -176,6 +176,7 @@ public final class NodeDriver {
     }
 
     public void finish(Step step, MonotonicTime now) {
+        VerifiedFlowChecks.check(state.datapath(), step.state().datapath());
         boolean heartbeat =
                 !state.gossip().nextHeartbeat().equals(step.state().gossip().nextHeartbeat());
         state = step.state();

@@ -115,7 +115,7 @@ final class BenchNode {
     private void step() {
         List<NodeEvent> events = inbox;
         inbox = new ArrayList<>();
-        Step step = usage.measure(() -> NodeCore.step(state, events, now(), Duration.ZERO));
+        Step step = usage.measure(() -> NodeCore.step(state, events, now(), Duration.ZERO, Duration.ZERO));
         state = step.state();
         step.effects().forEach(this::perform);
         long number = ++steps;

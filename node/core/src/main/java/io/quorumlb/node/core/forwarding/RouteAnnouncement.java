@@ -25,6 +25,7 @@ import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -246,11 +247,11 @@ public final class RouteAnnouncement {
      * empty.
      */
     private static SortedSet<IpAddress> verifiedVips(SwitchIntent verified) {
-        SortedSet<Integer> pools = new TreeSet<>();
-        verified.pools().forEach(pool -> pools.add(pool.id()));
+        var pools = new BitSet();
+        verified.pools().forEach(pool -> pools.set(pool.id()));
         SortedSet<IpAddress> vips = new TreeSet<>();
         verified.listeners().stream()
-                .filter(listener -> pools.contains(listener.poolId()) && !withdraws(verified, listener))
+                .filter(listener -> pools.get(listener.poolId()) && !withdraws(verified, listener))
                 .forEach(listener -> vips.add(listener.vip()));
         return vips;
     }

@@ -61,6 +61,9 @@ public final class VipObstacles {
     }
 
     private Optional<String> checkPools(IpAddress vip) {
+        if (byPool.isEmpty()) {
+            return Optional.empty();
+        }
         return model.listenersOn(vip).stream()
                 .flatMap(
                         listener -> Stream.ofNullable(byPool.get(state.cluster().servingPool(listener))))

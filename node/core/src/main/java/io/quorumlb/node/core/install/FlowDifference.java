@@ -7,6 +7,7 @@ import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.ConnectionRateFlows;
 import io.quorumlb.ovs.pipeline.Pipeline;
+import io.quorumlb.ovs.pipeline.ReadBack;
 import io.quorumlb.ovs.pipeline.RetainedFlows;
 import io.quorumlb.ovs.pipeline.SlotFunctions;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
@@ -18,10 +19,15 @@ import java.util.TreeMap;
 /**
  * The difference between a switch and an intent. Only the pools that may differ are compared, one batch at a time.
  *
- * @param scope the pools that may differ; empty if any flow may
+ * @param scope the pools that may differ, with 0 for the flows of no pool; empty if any flow may
  * @param batch the pools that were compared; empty if that is the whole scope
+ * @param affected the pools that the delta changes; empty if it may change how any pool forwards
  */
-record FlowDifference(Optional<SortedSet<Integer>> scope, Optional<SortedSet<Integer>> batch, FlowDelta delta) {
+record FlowDifference(
+        Optional<SortedSet<Integer>> scope,
+        Optional<SortedSet<Integer>> batch,
+        FlowDelta delta,
+        Optional<SortedSet<Integer>> affected) {
     /** The number of pools that are compared, changed and verified in one batch. */
     static final int POOLS_MAX = 32;
 
@@ -29,7 +35,18 @@ record FlowDifference(Optional<SortedSet<Integer>> scope, Optional<SortedSet<Int
         Optional<SortedSet<Integer>> scope = everythingServed(step)
                 ? step.datapath.comparison().basis().flatMap(basis -> basis.scope(intent))
                 : Optional.empty();
-        Optional<SortedSet<Integer>> batch = scope.filter(pools -> pools.size() > POOLS_MAX)
+        FlowDifference difference = within(scope, step, snapshot, intent);
+        // Only a comparison of all flows detects that two pools need a flow with the same key.
+        boolean exceedsScope = scope.isPresent()
+                && difference.affected.filter(scope.get()::containsAll).isEmpty();
+        return exceedsScope ? within(Optional.empty(), step, snapshot, intent) : difference;
+    }
+
+    private static FlowDifference within(
+            Optional<SortedSet<Integer>> scope, StepContext step, SwitchSnapshot snapshot, SwitchIntent intent) {
+        // Shared flows and flows that move between pools must change in one bundle.
+        boolean independent = scope.filter(pools -> !pools.contains(0)).isPresent();
+        Optional<SortedSet<Integer>> batch = scope.filter(pools -> independent && pools.size() > POOLS_MAX)
                 .flatMap(pools -> step.datapath.comparison().basis().map(basis -> basis.next(pools, POOLS_MAX)));
         Optional<SortedSet<Integer>> compared = batch.or(() -> scope);
         FlowSet held = compared.map(snapshot.own()::only).orElse(snapshot.own());
@@ -43,7 +60,13 @@ record FlowDifference(Optional<SortedSet<Integer>> scope, Optional<SortedSet<Int
                 .withMeters(
                         snapshot.meters(),
                         retained.mergeMeters(ConnectionRateFlows.meters(intent), snapshot.meters(), desired));
-        return new FlowDifference(scope, batch, delta);
+        FlowSet replaceable =
+                independent || delta.isEmpty() ? scope.map(snapshot.own()::only).orElse(FlowSet.EMPTY) : snapshot.own();
+        return new FlowDifference(
+                scope,
+                batch,
+                delta,
+                ReadBack.affectedPools(delta, replaceable).filter(pools -> scope.isPresent() || !pools.contains(0)));
     }
 
     /** Returns true if the intent alone decides which flows the switch should hold. */

@@ -121,7 +121,6 @@ public final class FlowReconciler {
                 .comparison()
                 .attempt()
                 .flatMap(SwitchComparison.Attempt::pools)
-                .filter(pools -> pools.size() <= FlowDifference.POOLS_MAX)
                 .ifPresentOrElse(pools -> requestPoolDump(step, pools), () -> requestFullDump(step));
     }
 
@@ -255,7 +254,7 @@ public final class FlowReconciler {
 
     /**
      * Returns true if the switch holds the last change, although the desired state has moved on meanwhile. The next
-     * change then waits for one step. Routes, gratuitous ARP and transfers need a verified switch, which a steady stream
+     * change then follows in the next step. Routes, gratuitous ARP and transfers need a verified switch, which a steady stream
      * of changes would otherwise never leave.
      */
     private static boolean verifiesLastChange(
@@ -272,6 +271,7 @@ public final class FlowReconciler {
         FlowDifference difference = FlowDifference.between(step, snapshot, sent.get());
         if (difference.delta().isEmpty() && difference.batch().isEmpty()) {
             onMatched(step, snapshot, sent.get(), difference);
+            step.continues = true;
             return true;
         }
         return false;
@@ -346,8 +346,7 @@ public final class FlowReconciler {
                     intent,
                     attempt.map(SwitchComparison.Attempt::count).orElse(0) + 1,
                     step.now.plus(CHANGE_RETRY),
-                    ReadBack.affectedPools(
-                            delta, difference.scope().map(snapshot.own()::only).orElse(snapshot.own())));
+                    difference.affected());
             step.datapath = step.datapath.changing(next, difference.scope());
             step.emit(new NodeEffect.ChangeSwitch(delta));
         }
@@ -362,6 +361,7 @@ public final class FlowReconciler {
             SortedSet<Integer> left = new TreeSet<>(difference.scope().orElseThrow());
             left.removeAll(batch);
             step.datapath = step.datapath.matched(intent, batch, left);
+            step.continues = true;
             step.dirty = true;
             return;
         }

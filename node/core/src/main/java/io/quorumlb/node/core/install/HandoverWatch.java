@@ -16,7 +16,9 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Finds out whether the switch has installed each handover of the connection table, and whether it still diverts
@@ -31,14 +33,14 @@ public final class HandoverWatch {
 
     private final StepContext step;
     private final ClusterState cluster;
-    private final SortedMap<Integer, ServedPool> verified;
+
     private final SortedMap<Integer, ServedListener> verifiedListeners;
     private final boolean inTraffic;
 
     private HandoverWatch(StepContext step) {
         this.step = step;
         this.cluster = step.log.cluster();
-        this.verified = step.datapath.comparison().verifiedPools();
+
         this.verifiedListeners = cluster.handovers().listeners().isEmpty()
                 ? new TreeMap<>()
                 : step.datapath.comparison().verifiedListeners();
@@ -53,26 +55,38 @@ public final class HandoverWatch {
             return;
         }
         var inputs = DecisionInputs.of(running, step.datapath.comparison());
-        if (inputs.isSameAs(known.inputs()) && !step.now.reached(known.nextCheck())) {
+        boolean periodic = step.now.reached(known.nextCheck());
+        if (inputs.isSameAs(known.inputs()) && !periodic) {
             return;
         }
-        IdMap<Progress> next = new HandoverWatch(step).check(known.pools());
-        step.datapath = step.datapath.withHandovers(new HandoverWatchState(next, inputs, step.now.plus(PERIOD)));
+        SortedSet<Integer> pools = new TreeSet<>(running.changedSince(known.running()));
+        boolean all = periodic || step.datapath.snapshot().isEmpty();
+        pools.addAll(all ? running.keySet() : known.uninstalled());
+        IdMap<Progress> next = pools.isEmpty() ? known.pools() : new HandoverWatch(step).check(known.pools(), pools);
+        pools.removeIf(pool -> next.find(pool).map(Progress::installed).orElse(!running.containsKey(pool)));
+        step.datapath = step.datapath.withHandovers(
+                new HandoverWatchState(next, running, pools, inputs, all ? step.now.plus(PERIOD) : known.nextCheck()));
     }
 
-    private IdMap<Progress> check(IdMap<Progress> known) {
-        SortedMap<Integer, Progress> next = new TreeMap<>();
-        for (HandoverGroup group :
-                HandoverGroup.of(cluster, cluster.handovers().pools().keySet())) {
+    /** Returns the progress with that of the given pools and their groups updated. */
+    private IdMap<Progress> check(IdMap<Progress> known, SortedSet<Integer> pools) {
+        IdMap<Progress> next = known;
+        SortedSet<Integer> ended = new TreeSet<>(pools);
+        for (HandoverGroup group : HandoverGroup.of(cluster, pools)) {
             Duration timeout = group.timeout(cluster).plus(COUNTER_DELAY);
             for (int pool : group.pools()) {
-                cluster.handovers()
-                        .pools()
-                        .find(pool)
-                        .ifPresent(handover -> next.put(pool, check(pool, handover, known.find(pool), timeout)));
+                PoolHandover handover = cluster.handovers().pools().get(pool);
+                if (handover != null) {
+                    Progress progress = check(pool, handover, known.find(pool), timeout);
+                    next = progress.equals(known.get(pool)) ? next : next.with(pool, progress);
+                    ended.remove(pool);
+                }
             }
         }
-        return IdMap.of(next);
+        for (int pool : ended) {
+            next = next.without(pool);
+        }
+        return next;
     }
 
     private Progress check(int pool, PoolHandover handover, Optional<Progress> known, Duration timeout) {
@@ -107,7 +121,9 @@ public final class HandoverWatch {
     private boolean isInstalled(int pool, PoolHandover handover) {
         long generation = cluster.generationNumber(pool);
         return generation == 0
-                || Optional.ofNullable(verified.get(pool))
+                || step.datapath
+                        .comparison()
+                        .verifiedPool(pool)
                         .filter(served -> served.generation() == generation)
                         .flatMap(ServedPool::tracking)
                         .filter(tracking -> tracking.epoch() == handover.epoch()

@@ -57,7 +57,8 @@ final class QuarantineInstaller {
                 .examined()
                 .flatMap(examined -> Pipeline.changedPools(examined, intent))
                 .filter(changed -> changed.stream()
-                        .noneMatch(pool -> quarantine.excludes(Scope.POOL, pool)
+                        .noneMatch(pool -> pool == 0
+                                || quarantine.excludes(Scope.POOL, pool)
                                 || quarantine.retained().listeners().stream()
                                         .anyMatch(listener -> listener.reaches(pool))))
                 .isPresent();

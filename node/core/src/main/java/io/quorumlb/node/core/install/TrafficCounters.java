@@ -32,7 +32,7 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
- * Accumulates the switch's flow counters. This adds no load on the switch, because the audit dumps all flows anyway.
+ * Accumulates the switch's flow counters. Each audit delivers them.
  */
 public final class TrafficCounters {
 

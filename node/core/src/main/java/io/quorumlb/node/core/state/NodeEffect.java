@@ -46,7 +46,7 @@ public sealed interface NodeEffect {
     /** Requests a read barrier from the leader. Results in {@link NodeEvent.BarrierFinished}. */
     record ReadBarrier() implements NodeEffect {}
 
-    /** Dumps all flows. Results in {@link NodeEvent.SwitchRead} or {@link NodeEvent.SwitchFailed}. */
+    /** Reads the whole switch. Results in {@link NodeEvent.SwitchRead} or {@link NodeEvent.SwitchFailed}. */
     record ReadSwitch() implements NodeEffect {}
 
     /**

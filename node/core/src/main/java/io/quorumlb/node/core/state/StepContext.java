@@ -51,6 +51,10 @@ public final class StepContext {
     public Duration queueDelay = Duration.ZERO;
 
     public StepSchedule schedule;
+
+    /** True if a task has left work for the next step, which is then due at once. */
+    public boolean continues;
+
     public IdMap<MemberProbe> probes;
     public ProbeSchedule probeSchedule;
     public final SortedMap<Integer, Proposal> proposals;

@@ -4,15 +4,24 @@ import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.time.MonotonicTime;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * This node's progress with the handovers in the connection table.
  *
  * @param pools by pool ID
+ * @param running the committed handovers at the last check
+ * @param uninstalled the pools whose handover the switch has yet to install
  * @param inputs the inputs of the last check
- * @param nextCheck the time of the next check with unchanged inputs
+ * @param nextCheck the time of the next check of all pools
  */
-public record HandoverWatchState(IdMap<Progress> pools, DecisionInputs inputs, MonotonicTime nextCheck) {
+public record HandoverWatchState(
+        IdMap<Progress> pools,
+        IdMap<PoolHandover> running,
+        SortedSet<Integer> uninstalled,
+        DecisionInputs inputs,
+        MonotonicTime nextCheck) {
     /**
      * The progress of one pool.
      *
@@ -24,7 +33,7 @@ public record HandoverWatchState(IdMap<Progress> pools, DecisionInputs inputs, M
     public record Progress(long revision, boolean installed, MonotonicTime activeAt, boolean quiet) {}
 
     static HandoverWatchState initial(MonotonicTime now) {
-        return new HandoverWatchState(IdMap.empty(), DecisionInputs.NOTHING, now);
+        return new HandoverWatchState(IdMap.empty(), IdMap.empty(), new TreeSet<>(), DecisionInputs.NOTHING, now);
     }
 
     /** Returns the revision of a pool's handover that the switch has installed; 0 if it lacks the last one seen. */
