@@ -1,5 +1,7 @@
 package io.quorumlb.node.core;
 
+import io.quorumlb.consensus.model.IdFilter;
+
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.core.gateway.PeerPathProbe;
@@ -34,6 +36,8 @@ final class StepScheduler {
 
     /** The average number of probes that the slack may gather into one burst. */
     private static final int PROBE_BURST = 50;
+
+private static final IdFilter<MemberProbe> FAILING = new IdFilter<>(MemberProbe::failing);
 
     /** The work that a step's events require, in ascending order. */
     enum Urgency {
@@ -119,7 +123,7 @@ final class StepScheduler {
         step.schedule = new StepSchedule(activeUntil, slack, tasksRanAt, wakeAt);
     }
 
-    /** Returns true if the node waits for a leader, a peer, its switch or the retry of a failed task. */
+    /** Returns true if the node waits for a leader, a peer, its switch, room for probes or the retry of a failed task. */
     private static boolean isWaiting(StepContext step) {
         return !step.log.caughtUp()
                 || step.log.isLeaderless()
@@ -127,13 +131,13 @@ final class StepScheduler {
                 || step.gossip.peers().values().stream().anyMatch(PeerRecord::isBehind)
                 || step.datapath.verified().isEmpty()
                 || step.datapath.readAgainAt().isPresent()
-                || !step.defects.byTask().isEmpty();
+                || !step.probeSchedule.backlog().isEmpty() || !step.defects.byTask().isEmpty();
     }
 
     /** Returns true if a member may need fast probes. A suspicion begins with a change, so an idle node has none. */
     private static boolean suspectsMember(StepContext step) {
         return !step.suspicions.byMember().isEmpty()
-                || step.probes.values().stream().anyMatch(MemberProbe::failing);
+                || FAILING.anyIn(step.probes);
     }
 
     private static Duration slack(Model model) {

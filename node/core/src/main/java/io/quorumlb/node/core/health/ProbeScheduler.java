@@ -232,7 +232,7 @@ public final class ProbeScheduler {
         MonotonicTime retry = step.now.plus(RETRY);
         // The schedule of a suspected member also depends on other nodes and on rate limits.
         MonotonicTime next = probe.failing() || probe.recheck().granted() > 0
-                ? Deadlines.earlier(retry, probe.recheck().next())
+                ? retry.min(probe.recheck().next())
                 : settles.orElse(probe.next());
         return step.now.reached(next) ? retry : next;
     }

@@ -32,7 +32,7 @@ final class FirstVerdicts {
         }
         return step.log.cluster().model().presentMembersOf(pool.id()).stream()
                 .flatMap(member -> step.planning.member(member.id(), step.now).undecidedSince().stream())
-                .reduce(Deadlines::earlier)
+                .reduce(MonotonicTime::min)
                 .map(since -> since.plus(WAIT_MAX))
                 .filter(end -> !step.now.reached(end));
     }

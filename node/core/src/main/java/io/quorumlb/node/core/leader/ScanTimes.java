@@ -70,7 +70,7 @@ final class ScanTimes {
 
     private void add(MonotonicTime time) {
         if (!step.now.reached(time)) {
-            next = Deadlines.earlier(next, time);
+            next = next.min(time);
         }
     }
 }

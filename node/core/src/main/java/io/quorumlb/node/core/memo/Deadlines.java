@@ -14,12 +14,9 @@ public record Deadlines(IdMap<MonotonicTime> byId) {
     public static final Deadlines NONE = new Deadlines(IdMap.empty());
 
     private static final IdSummary<MonotonicTime, MonotonicTime> EARLIEST =
-            new IdSummary<>(time -> time, Deadlines::earlier);
+            new IdSummary<>(time -> time, MonotonicTime::min);
 
-    /** Returns the earlier of two times. */
-    public static MonotonicTime earlier(MonotonicTime one, MonotonicTime other) {
-        return one.nanos() - other.nanos() <= 0 ? one : other;
-    }
+    
 
     /** Sets the time of an ID. */
     public Deadlines with(int id, MonotonicTime time) {
@@ -28,7 +25,7 @@ public record Deadlines(IdMap<MonotonicTime> byId) {
 
     /** Sets the time of an ID, unless it has an earlier one. */
     public Deadlines noLaterThan(int id, MonotonicTime time) {
-        return with(id, earlier(byId.getOrDefault(id, time), time));
+        return with(id, byId.getOrDefault(id, time).min(time));
     }
 
     public Deadlines without(int id) {

@@ -196,7 +196,7 @@ public final class NeighbourResolution {
             if (polling.evaluateAt().isPresent()
                     || !step.now.reached(polling.next())
                     || !step.neighbours.requestBudget().permits(step.now, REQUEST_SPACING, REQUEST_BURST)) {
-                due = Deadlines.earlier(due, polling.due());
+                due = due.min(polling.due());
                 continue;
             }
             request(step, entry.getKey()).ifPresent(request -> {

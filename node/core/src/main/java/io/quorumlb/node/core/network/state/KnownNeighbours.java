@@ -100,7 +100,7 @@ public record KnownNeighbours(
                         .flatMap(Neighbour::mac)
                         .equals(entry.getValue().mac()));
         MonotonicTime earliest =
-                others.values().stream().map(other -> other.polling().due()).reduce(due, Deadlines::earlier);
+                others.values().stream().map(other -> other.polling().due()).reduce(due, MonotonicTime::min);
         return with().byKey(all)
                 .due(earliest)
                 .version(same ? version : version + 1)
