@@ -1,7 +1,6 @@
 package io.quorumlb.node.core;
 
 import io.quorumlb.consensus.model.IdFilter;
-
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.core.gateway.PeerPathProbe;
@@ -37,7 +36,7 @@ final class StepScheduler {
     /** The average number of probes that the slack may gather into one burst. */
     private static final int PROBE_BURST = 50;
 
-private static final IdFilter<MemberProbe> FAILING = new IdFilter<>(MemberProbe::failing);
+    private static final IdFilter<MemberProbe> FAILING = new IdFilter<>(MemberProbe::failing);
 
     /** The work that a step's events require, in ascending order. */
     enum Urgency {
@@ -131,13 +130,13 @@ private static final IdFilter<MemberProbe> FAILING = new IdFilter<>(MemberProbe:
                 || step.gossip.peers().values().stream().anyMatch(PeerRecord::isBehind)
                 || step.datapath.verified().isEmpty()
                 || step.datapath.readAgainAt().isPresent()
-                || !step.probeSchedule.backlog().isEmpty() || !step.defects.byTask().isEmpty();
+                || !step.probeSchedule.backlog().isEmpty()
+                || !step.defects.byTask().isEmpty();
     }
 
     /** Returns true if a member may need fast probes. A suspicion begins with a change, so an idle node has none. */
     private static boolean suspectsMember(StepContext step) {
-        return !step.suspicions.byMember().isEmpty()
-                || FAILING.anyIn(step.probes);
+        return !step.suspicions.byMember().isEmpty() || FAILING.anyIn(step.probes);
     }
 
     private static Duration slack(Model model) {

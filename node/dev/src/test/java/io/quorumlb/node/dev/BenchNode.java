@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 /** A real core on virtual time, with the simulated Raft log, switch and network. Every member is healthy. */
 final class BenchNode {
     private static final ThreadMXBean THREAD = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    
+
     private static final Duration WAKE_UP = Duration.ofNanos(100_000);
     private static final Duration IO = Duration.ofNanos(500_000);
     private static final Duration INSTALL = Duration.ofMillis(14);
@@ -115,15 +115,20 @@ final class BenchNode {
     private void step() {
         List<NodeEvent> events = inbox;
         inbox = new ArrayList<>();
-        Step step = usage.measure(() -> NodeCore.step(state, events, now(), Duration.ZERO, now().since(state.steppedAt())));
+        Step step =
+                usage.measure(() -> NodeCore.step(state, events, now(), Duration.ZERO, now().since(state.steppedAt())));
         state = step.state();
         step.effects().forEach(this::perform);
         long number = ++steps;
-        time.after(now().reached(state.schedule().wakeAt()) ? Duration.ZERO : state.schedule().wakeAt().since(now()), () -> {
-            if (steps == number && inbox.isEmpty()) {
-                deliver(new NodeEvent.Tick());
-            }
-        });
+        time.after(
+                now().reached(state.schedule().wakeAt())
+                        ? Duration.ZERO
+                        : state.schedule().wakeAt().since(now()),
+                () -> {
+                    if (steps == number && inbox.isEmpty()) {
+                        deliver(new NodeEvent.Tick());
+                    }
+                });
     }
 
     private void perform(NodeEffect effect) {

@@ -40,6 +40,8 @@ public final class ProbeScheduler {
     /** The polling period for a member that is suspected, or to which the switch has no path yet. */
     private static final Duration RETRY = Duration.ofMillis(20);
 
+    private static final int RETRIES_PER_PERIOD = 500;
+
     private ProbeScheduler() {}
 
     public static void onProbeFinished(StepContext step, int memberId, long number, ProbeResult result) {
@@ -225,16 +227,25 @@ public final class ProbeScheduler {
             return settles.map(time -> deadlines.with(id, time)).orElseGet(() -> deadlines.without(id));
         }
         return deadlines.with(
-                id, probe.map(known -> deadline(step, known, settles)).orElse(step.now.plus(RETRY)));
+                id, probe.map(known -> deadline(step, known, settles)).orElseGet(() -> pathRetry(step)));
     }
 
     private static MonotonicTime deadline(StepContext step, MemberProbe probe, Optional<MonotonicTime> settles) {
-        MonotonicTime retry = step.now.plus(RETRY);
-        // The schedule of a suspected member also depends on other nodes and on rate limits.
-        MonotonicTime next = probe.failing() || probe.recheck().granted() > 0
-                ? retry.min(probe.recheck().next())
-                : settles.orElse(probe.next());
-        return step.now.reached(next) ? retry : next;
+        if (probe.failing() || probe.recheck().granted() > 0) {
+            // The schedule of a suspected member also depends on other nodes and on rate limits.
+            MonotonicTime retry = step.now.plus(RETRY);
+            return step.now.reached(probe.recheck().next())
+                    ? retry
+                    : retry.min(probe.recheck().next());
+        }
+        MonotonicTime next = settles.orElse(probe.next());
+        return step.now.reached(next) ? pathRetry(step) : next;
+    }
+
+    /** While the switch is empty, all members lack a path, and polling them must leave time to install it. */
+    private static MonotonicTime pathRetry(StepContext step) {
+        long periods = 1L + step.log.cluster().model().members().size() / RETRIES_PER_PERIOD;
+        return step.now.plus(Duration.ofNanos(RETRY.toNanos() * periods));
     }
 
     private static void tick(

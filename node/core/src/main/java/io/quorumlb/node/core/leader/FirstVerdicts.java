@@ -3,7 +3,6 @@ package io.quorumlb.node.core.leader;
 import io.quorumlb.consensus.model.IdSummary;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.core.leader.state.MemberHistory;
-import io.quorumlb.node.core.memo.Deadlines;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;

@@ -6,7 +6,6 @@ import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.leader.state.PoolHistory;
-import io.quorumlb.node.core.memo.Deadlines;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;

@@ -16,8 +16,6 @@ public record Deadlines(IdMap<MonotonicTime> byId) {
     private static final IdSummary<MonotonicTime, MonotonicTime> EARLIEST =
             new IdSummary<>(time -> time, MonotonicTime::min);
 
-    
-
     /** Sets the time of an ID. */
     public Deadlines with(int id, MonotonicTime time) {
         return new Deadlines(byId.with(id, time));

@@ -196,16 +196,23 @@ public final class AddressClaims {
             // The old host may have responded just before the address moved, so ask again.
             return after.with(after.polling().soon(step.now));
         }
-        if (present && rival.isEmpty()) { correctKernel(step, key, after); }
-return rival.isEmpty() && after.problem() == Problem.CONFLICT ? after.with(Problem.NONE) : after;
+        if (present && rival.isEmpty()) {
+            correctKernel(step, key, after);
+        }
+        return rival.isEmpty() && after.problem() == Problem.CONFLICT ? after.with(Problem.NONE) : after;
     }
 
     /** The kernel's table is read at the polling period too, so every read may fall into the wait for a response. */
-private static void correctKernel(StepContext step, NeighbourKey key, Neighbour known) {
-step.network.view().map(view -> view.neighbours().get(key.interfaceName())).map(macs -> macs.get(key.address())).filter(mac -> !known.mac().equals(Optional.of(mac))).ifPresent(_ -> updateKernel(step, key, known));
-}
+    private static void correctKernel(StepContext step, NeighbourKey key, Neighbour known) {
+        step.network
+                .view()
+                .map(view -> view.neighbours().get(key.interfaceName()))
+                .map(macs -> macs.get(key.address()))
+                .filter(mac -> !known.mac().equals(Optional.of(mac)))
+                .ifPresent(_ -> updateKernel(step, key, known));
+    }
 
-/** Returns true if the claim triggered the last request or was repeated after it. */
+    /** Returns true if the claim triggered the last request or was repeated after it. */
     private static boolean claims(Claim rival, Neighbour known) {
         return known.polling()
                 .requestedAt()

@@ -14,7 +14,8 @@ import java.util.Optional;
 public record ProbeBacklog(Deadlines probed, Deadlines unprobed, Optional<MonotonicTime> nextBatch) {
     static final ProbeBacklog NONE = new ProbeBacklog(Deadlines.NONE, Deadlines.NONE, Optional.empty());
 
-
-/** Returns true if no probe waits. */
-public boolean isEmpty() { return probed.isEmpty() && unprobed.isEmpty(); }
+    /** Returns true if no probe waits. */
+    public boolean isEmpty() {
+        return probed.isEmpty() && unprobed.isEmpty();
+    }
 }

@@ -3,7 +3,6 @@ package io.quorumlb.node.core.network.state;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.node.core.memo.Deadlines;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.time.TokenBucket;
 import io.soabase.recordbuilder.core.RecordBuilder;
