@@ -57,8 +57,7 @@ class PlanningScopeTest {
         long single = cluster.log.state().history().values().stream()
                 .filter(generations -> generations.getFirst().eligible().size() == MEMBERS)
                 .count();
-        // The last 200 members do not wait.
-        assertTrue(single >= POOLS - 4, single + " pools began with all members");
+        assertEquals(POOLS, single);
     }
 
     @Test

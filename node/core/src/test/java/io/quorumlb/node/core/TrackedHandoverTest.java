@@ -135,7 +135,11 @@ class TrackedHandoverTest {
                 () -> cluster.nodes().stream().allMatch(node -> node.web().handoverRevision() > 0)
                         || cluster.generation() > before,
                 SHORT);
-        assertEquals(before, cluster.generation());
+        // The leader may propose the generation in the step in which its own switch confirms.
+        cluster.nodes().forEach(node -> {
+            assertTrue(node.web().handoverRevision() > 0);
+            assertEquals(before, node.web().generation());
+        });
         assertTrue(tracking(N3).previousOwners().orElseThrow().slotsByMember().containsKey(1));
         cluster.until(() -> cluster.proven(WITHOUT_BE1, N1, N2, N3), SHORT);
         assertEquals(Map.of(), cluster.log.state().handovers().unconfirmed());

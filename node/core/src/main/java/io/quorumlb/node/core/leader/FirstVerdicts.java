@@ -3,6 +3,7 @@ package io.quorumlb.node.core.leader;
 import io.quorumlb.consensus.model.IdSummary;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.core.leader.state.MemberHistory;
+import io.quorumlb.node.core.leader.state.PoolHistory;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import java.util.Optional;
  * would otherwise get an empty table, and then one for every few members that pass their first check.
  */
 final class FirstVerdicts {
-    /** With fewer members that never had a verdict, the extra generations cost little and no pool waits. */
+    /** With fewer members that never had a verdict, the extra generations cost little and no wait begins. */
     private static final int UNDECIDED_MIN = 200;
 
     private static final Duration WAIT_MAX = Duration.ofSeconds(15);
@@ -23,12 +24,16 @@ final class FirstVerdicts {
 
     private FirstVerdicts() {}
 
-    /** Returns the end of the pool's wait; empty if it may be planned now. */
+    /** Begins or continues the pool's wait and returns its end; empty if it may be planned now. */
     static Optional<MonotonicTime> awaitedUntil(StepContext step, Pool pool) {
+        PoolHistory history = step.planning.pool(pool.id());
         if (step.log.cluster().generationNumber(pool.id()) > 0
-                || UNDECIDED.of(step.planning.members()).orElse(0) < UNDECIDED_MIN) {
+                || (!history.awaitedVerdicts()
+                        && UNDECIDED.of(step.planning.members()).orElse(0) < UNDECIDED_MIN)) {
             return Optional.empty();
         }
+        // The last few undecided members may be spread over all pools.
+        step.planning = step.planning.withPool(pool.id(), history.withAwaitedVerdicts(true));
         return step.log.cluster().model().presentMembersOf(pool.id()).stream()
                 .flatMap(member -> step.planning.member(member.id(), step.now).undecidedSince().stream())
                 .reduce(MonotonicTime::min)

@@ -29,6 +29,7 @@ import java.util.TreeMap;
  * @param staleProposals the number of this node's proposals since the last generation that concurrent writes
  *     invalidated
  * @param preparation step 1 of the planned change that this node last began as leader
+ * @param awaitedVerdicts true once the first generation has waited for the members' verdicts
  */
 @RecordBuilder
 public record PoolHistory(
@@ -41,7 +42,8 @@ public record PoolHistory(
         Optional<MonotonicTime> monitorKnownAt,
         SortedMap<Long, MonotonicTime> appliedAt,
         int staleProposals,
-        Optional<Preparation> preparation)
+        Optional<Preparation> preparation,
+        boolean awaitedVerdicts)
         implements PoolHistoryBuilder.With {
     /** The empty history. */
     static final PoolHistory NONE = new PoolHistory(
@@ -54,7 +56,8 @@ public record PoolHistory(
             Optional.empty(),
             new TreeMap<>(),
             0,
-            Optional.empty());
+            Optional.empty(),
+            false);
 
     /**
      * A member that went down.

@@ -52,9 +52,11 @@ class RecordEntriesTest {
                     model.values().stream().filter(RecordEntry::isTombstone).count(), entries.tombstones());
             assertEquals(
                     model.values().stream()
+                            .filter(entry -> entry.key().kind() == EntryKey.MEMBER)
                             .filter(entry -> is(entry, Health.DOWN, Suspicion.NONE))
-                            .count(),
-                    entries.down().size());
+                            .map(entry -> entry.key().id())
+                            .toList(),
+                    List.copyOf(entries.down()));
             assertEquals(
                     model.values().stream()
                             .filter(entry -> entry.key().kind() == EntryKey.MEMBER)
