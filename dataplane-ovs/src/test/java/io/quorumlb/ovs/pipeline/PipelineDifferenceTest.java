@@ -101,13 +101,17 @@ class PipelineDifferenceTest {
                     if (pools.isPresent()) {
                         scoped++;
                         FlowSet reduced = Pipeline.flowSet(other);
-                        assertEquals(reduced, all.with(pools.get(), Pipeline.flowSet(other, pools.get())));
-                        assertEquals(all, reduced.with(pools.get(), Pipeline.flowSet(intent, pools.get())));
+                        assertSameFlows(reduced, all.with(pools.get(), Pipeline.flowSet(other, pools.get())));
+                        assertSameFlows(all, reduced.with(pools.get(), Pipeline.flowSet(intent, pools.get())));
                     }
                 }
             }
         }
         assertTrue(scoped > PipelineDocumentTest.INTENTS.size());
+    }
+
+    private static void assertSameFlows(FlowSet expected, FlowSet actual) {
+        assertEquals(new FlowDelta(List.of(), List.of()), FlowDelta.between(actual, expected));
     }
 
     private static void assertSame(SwitchIntent before, SwitchIntent after, SortedSet<Integer> pools, String where) {
@@ -260,14 +264,6 @@ class PipelineDifferenceTest {
     }
 
     private static SwitchIntent with(SwitchIntent intent, List<ServedPool> pools) {
-        return new SwitchIntent(
-                intent.uplink(),
-                intent.nextHops(),
-                intent.segments(),
-                intent.listeners(),
-                pools,
-                intent.routers(),
-                intent.slotFunction(),
-                DatapathType.NETDEV);
+        return intent.withPools(pools);
     }
 }
