@@ -5,7 +5,10 @@ import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
 
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** A sequence of netlink attributes. An absent or truncated attribute reads as empty or zero. */
@@ -22,19 +25,32 @@ record NetlinkAttributes(MemorySegment content) {
     }
 
     Optional<MemorySegment> find(int type) {
+        List<MemorySegment> found = findAll(type, 1);
+        return found.isEmpty() ? Optional.empty() : Optional.of(found.getFirst());
+    }
+
+    /** Returns the values of all attributes of a type, which form a list. */
+    List<NetlinkAttributes> list(int type) {
+        return findAll(type, Integer.MAX_VALUE).stream()
+                .map(NetlinkAttributes::new)
+                .toList();
+    }
+
+    private List<MemorySegment> findAll(int type, int limit) {
+        List<MemorySegment> found = new ArrayList<>(1);
         long offset = 0;
-        while (offset + Netlink.ATTRIBUTE_HEADER_BYTES <= content.byteSize()) {
+        while (found.size() < limit && offset + Netlink.ATTRIBUTE_HEADER_BYTES <= content.byteSize()) {
             int length = Short.toUnsignedInt(content.get(JAVA_SHORT_UNALIGNED, offset));
             if (length < Netlink.ATTRIBUTE_HEADER_BYTES || offset + length > content.byteSize()) {
                 break;
             }
             if ((content.get(JAVA_SHORT_UNALIGNED, offset + 2) & TYPE_MASK) == type) {
-                return Optional.of(content.asSlice(
+                found.add(content.asSlice(
                         offset + Netlink.ATTRIBUTE_HEADER_BYTES, length - Netlink.ATTRIBUTE_HEADER_BYTES));
             }
             offset += Netlink.aligned(length);
         }
-        return Optional.empty();
+        return found;
     }
 
     NetlinkAttributes nested(int type) {
@@ -53,6 +69,11 @@ record NetlinkAttributes(MemorySegment content) {
                 .orElse(0);
     }
 
+    /** Returns a 32-bit value in network byte order. */
+    int networkNumber(int type) {
+        return ByteOrder.nativeOrder().equals(ByteOrder.BIG_ENDIAN) ? number(type) : Integer.reverseBytes(number(type));
+    }
+
     /** Returns an 8-bit value. */
     int octet(int type) {
         byte[] value = bytes(type);
@@ -60,7 +81,12 @@ record NetlinkAttributes(MemorySegment content) {
     }
 
     String text(int type) {
-        String value = new String(bytes(type), StandardCharsets.UTF_8);
+        return nested(type).text();
+    }
+
+    /** Returns the content as a string. */
+    String text() {
+        String value = new String(content.toArray(JAVA_BYTE), StandardCharsets.UTF_8);
         int end = value.indexOf('\0');
         return end < 0 ? value : value.substring(0, end);
     }

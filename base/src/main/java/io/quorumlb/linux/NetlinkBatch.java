@@ -62,7 +62,7 @@ final class NetlinkBatch {
         return attribute(type, encode(ByteOrder.BIG_ENDIAN, value));
     }
 
-    private static byte[] encode(ByteOrder order, int value) {
+    static byte[] encode(ByteOrder order, int value) {
         return ByteBuffer.allocate(Integer.BYTES).order(order).putInt(value).array();
     }
 

@@ -38,7 +38,11 @@ public final class PacketSocket implements Pollable, AutoCloseable {
         /** ICMP echo replies without IP options. */
         ECHO_REPLY(0x0800),
         /** ICMPv6 echo replies without extension headers. */
-        ECHO_REPLY_V6(0x86dd);
+        ECHO_REPLY_V6(0x86dd),
+        /** The IPv4 frames of {@link SlotMarkProbe}. */
+        MARK_PROBE(0x0800),
+        /** Its IPv6 frames. */
+        MARK_PROBE_V6(0x86dd);
 
         private final int etherType;
 
@@ -64,9 +68,12 @@ public final class PacketSocket implements Pollable, AutoCloseable {
         try (Arena arena = Arena.ofConfined()) {
             Optional<MemorySegment> filter = switch (kind) {
                 case ARP -> Optional.empty();
-                case NEIGHBOUR_ADVERTISEMENT -> Optional.of(icmpOnly(arena, 20, 58, 54, 136));
-                case ECHO_REPLY -> Optional.of(icmpOnly(arena, 23, 1, 34, 0));
-                case ECHO_REPLY_V6 -> Optional.of(icmpOnly(arena, 20, 58, 54, 129));
+                case NEIGHBOUR_ADVERTISEMENT -> Optional.of(twoBytes(arena, 20, 58, 54, 136));
+                case ECHO_REPLY -> Optional.of(twoBytes(arena, 23, 1, 34, 0));
+                case ECHO_REPLY_V6 -> Optional.of(twoBytes(arena, 20, 58, 54, 129));
+                case MARK_PROBE, MARK_PROBE_V6 ->
+                    Optional.of(
+                            twoBytes(arena, 0, SlotMarkProbe.DESTINATION >>> 8, 1, SlotMarkProbe.DESTINATION & 0xff));
             };
             if (filter.isPresent()) {
                 Libc.setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, filter.get());
@@ -83,13 +90,13 @@ public final class PacketSocket implements Pollable, AutoCloseable {
         }
     }
 
-    /** Builds a classic BPF filter (linux/filter.h) for an IP protocol and an ICMP type at the given frame offsets. */
-    private static MemorySegment icmpOnly(Arena arena, int protocolAt, int protocol, int typeAt, int type) {
+    /** Builds a classic BPF filter (linux/filter.h) for two bytes of a frame, such as IP protocol and ICMP type. */
+    private static MemorySegment twoBytes(Arena arena, int firstAt, int first, int secondAt, int second) {
         int[][] program = {
-            {0x30, 0, 0, protocolAt},
-            {0x15, 0, 3, protocol},
-            {0x30, 0, 0, typeAt},
-            {0x15, 0, 1, type},
+            {0x30, 0, 0, firstAt},
+            {0x15, 0, 3, first},
+            {0x30, 0, 0, secondAt},
+            {0x15, 0, 1, second},
             {0x06, 0, 0, FRAME_BYTES_MAX},
             {0x06, 0, 0, 0}
         };

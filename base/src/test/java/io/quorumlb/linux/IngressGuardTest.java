@@ -9,6 +9,6 @@ class IngressGuardTest {
     @ParameterizedTest
     @CsvSource({"ENOENT, 2, true", "EINVAL, 22, true", "EPROTONOSUPPORT, 93, true", "EPERM, 1, false"})
     void kernelWithoutNftablesHasNoGuardButMissingPermissionIsAnError(String name, int errno, boolean absent) {
-        assertEquals(absent, IngressGuard.meansNoTable(new LinuxException("query", errno)), name);
+        assertEquals(absent, NftTable.meansNoTable(new LinuxException("query", errno)), name);
     }
 }

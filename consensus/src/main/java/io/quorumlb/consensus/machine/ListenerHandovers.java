@@ -25,7 +25,8 @@ final class ListenerHandovers {
     static ListenerWay way(ClusterState state, Listener listener) {
         int serving = state.servingPool(listener);
         HashFields hash = state.model().hashOf(listener);
-        boolean followsFunction = accepts(listener, Protocol.TCP) && hash == HashFields.FIVE_TUPLE;
+        boolean followsFunction = state.slotFunction() != SlotFunction.DP_HASH
+                || (accepts(listener, Protocol.TCP) && hash == HashFields.FIVE_TUPLE);
         return new ListenerWay(
                 state.generation(serving).isPresent() ? serving : listener.poolId(),
                 listener.whenEmpty() instanceof EmptyPolicy.FailOpen && state.empty(listener.poolId()),
@@ -74,15 +75,16 @@ final class ListenerHandovers {
         Handovers next = changed ? handovers.changed(to.pool(), millis) : handovers;
         Optional<Held> held = change.held();
         if (changed && !prepared) {
-            held = held.map(known -> new Held(known.pool(), known.hash(), next.revision()))
-                    .or(() -> Optional.of(new Held(from.pool(), from.hash(), next.revision()))
+            held = held.map(known -> new Held(known.pool(), known.hash(), known.function(), next.revision()))
+                    .or(() -> Optional.of(new Held(from.pool(), from.hash(), from.function(), next.revision()))
                             .filter(_ -> !before.empty(from.pool())));
         }
         // Clients never wait for a pool without members, and the former pool may not serve other ports.
-        held = held.filter(way -> (way.pool() != to.pool() || way.hash() != to.hash())
-                && after.generation(way.pool()).isPresent()
-                && !after.empty(way.pool())
-                && old.traffic().equals(listener.traffic()));
+        held = held.filter(
+                way -> (way.pool() != to.pool() || way.hash() != to.hash() || way.function() != to.function())
+                        && after.generation(way.pool()).isPresent()
+                        && !after.empty(way.pool())
+                        && old.traffic().equals(listener.traffic()));
         return next.withListeners(next.listeners().with(id, retain(change.withHeld(held), usable, to)));
     }
 

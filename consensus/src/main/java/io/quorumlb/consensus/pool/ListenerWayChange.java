@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.pool;
 
 import io.quorumlb.maglev.HashFields;
+import io.quorumlb.maglev.SlotFunction;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.Optional;
@@ -25,9 +26,10 @@ public record ListenerWayChange(
      *
      * @param pool the ID of the pool that served the listener before the change
      * @param hash the packet fields that determined the slot
+     * @param function the slot function, as in {@link ListenerWay}
      * @param revision the handover revision of the change
      */
-    public record Held(int pool, HashFields hash, long revision) {}
+    public record Held(int pool, HashFields hash, SlotFunction function, long revision) {}
 
     public ListenerWayChange {
         pools = Collections.unmodifiableSortedSet(new TreeSet<>(pools));

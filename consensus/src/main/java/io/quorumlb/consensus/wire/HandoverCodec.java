@@ -166,6 +166,7 @@ final class HandoverCodec {
         change.held()
                 .ifPresent(held -> message.setHeldPoolId(held.pool())
                         .setHeldHash(WireEnums.HASH_FIELDS.toWire(held.hash()))
+                        .setHeldFunction(WireEnums.SLOT_FUNCTION.toWire(held.function()))
                         .setHeldRevision(held.revision()));
         return message.build();
     }
@@ -187,6 +188,8 @@ final class HandoverCodec {
                                 message.getHeldPoolId(),
                                 WireEnums.HASH_FIELDS.fromWire(
                                         "snapshot.listener_handovers.held_hash", message.getHeldHash()),
+                                WireEnums.SLOT_FUNCTION.fromWire(
+                                        "snapshot.listener_handovers.held_function", message.getHeldFunction()),
                                 message.getHeldRevision())));
     }
 }

@@ -3,6 +3,7 @@ package io.quorumlb.ovs.connection;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.SlotFunction;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -17,6 +18,7 @@ import java.util.TreeSet;
  * @param previousFunction the slot function
  * @param pools every pool that has served the listener during the handover, including the previous one
  * @param learning true while a UDP flow without an entry also takes the previous way
+ * @param heldFunction the slot function that new connections keep until all nodes track the listener
  */
 public record ListenerHandover(
         int previousPool,
@@ -24,8 +26,20 @@ public record ListenerHandover(
         HashFields previousHash,
         SlotFunction previousFunction,
         SortedSet<Integer> pools,
-        boolean learning) {
+        boolean learning,
+        Optional<SlotFunction> heldFunction) {
     public ListenerHandover {
         pools = Collections.unmodifiableSortedSet(new TreeSet<>(pools));
+    }
+
+    /** Creates a handover whose new connections use the cluster's slot function. */
+    public ListenerHandover(
+            int previousPool,
+            boolean previousFailOpen,
+            HashFields previousHash,
+            SlotFunction previousFunction,
+            SortedSet<Integer> pools,
+            boolean learning) {
+        this(previousPool, previousFailOpen, previousHash, previousFunction, pools, learning, Optional.empty());
     }
 }

@@ -68,6 +68,8 @@ public enum Field {
     CT_MARK("ct_mark", OxmClass.NXM_1, 107, 32, Format.HEX),
     /** The conntrack label of the packet's connection. */
     CT_LABEL("ct_label", OxmClass.NXM_1, 108, 128, Format.HEX),
+    /** The kernel's packet mark. */
+    PKT_MARK("pkt_mark", OxmClass.NXM_1, 33, 32, Format.HEX),
     /** The datapath hash. Readable in a bucket of a group that selects by it; no flow may match it. */
     DP_HASH("dp_hash", OxmClass.NXM_1, 35, 32, Format.HEX);
 

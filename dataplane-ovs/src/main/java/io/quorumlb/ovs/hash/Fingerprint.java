@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Digests of a switch's hash results for the {@link Corpus}. Switches with equal fingerprints map every connection to
@@ -17,9 +18,17 @@ import java.util.Optional;
  * @param table digest of the flow table hashes, for every choice of hash fields
  * @param datapath digest of the datapath hash; empty if it could not be measured
  * @param datapathError readable reason why {@code datapath} is empty; otherwise empty
+ * @param mark digest of the packet marks; empty if the node cannot use them
+ * @param markError readable reason why {@code mark} is empty on the kernel datapath; otherwise empty
  */
-public record Fingerprint(Digest table, Optional<Digest> datapath, String datapathError) {
-    /** Creates a fingerprint with both digests. */
+public record Fingerprint(
+        Digest table, Optional<Digest> datapath, String datapathError, Optional<Digest> mark, String markError) {
+    /** Creates the fingerprint of a userspace datapath, which never sees a packet mark. */
+    public Fingerprint(Digest table, Optional<Digest> datapath, String datapathError) {
+        this(table, datapath, datapathError, Optional.empty(), "");
+    }
+
+    /** Creates such a fingerprint with both digests. */
     public Fingerprint(Digest table, Digest datapath) {
         this(table, Optional.of(datapath), "");
     }
@@ -48,11 +57,45 @@ public record Fingerprint(Digest table, Optional<Digest> datapath, String datapa
         return new Fingerprint(digest(table), digest(datapath));
     }
 
+    /** Returns this fingerprint with the packet marks of the corpus. */
+    public Fingerprint withMarks(List<Integer> marks) {
+        List<Integer> halves = marks.stream()
+                .flatMap(value -> Stream.of(value >>> Short.SIZE, value & 0xffff))
+                .toList();
+        return new Fingerprint(table, datapath, datapathError, Optional.of(digest(halves)), "");
+    }
+
+    /** Returns this fingerprint with the packet marks of {@link SlotFormula}. */
+    public Fingerprint withPredictedMarks() {
+        return withMarks(Corpus.tuples(Corpus.FINGERPRINT_TUPLES).stream()
+                .map(SlotFormula::mark)
+                .toList());
+    }
+
+    /** Returns this fingerprint for a kernel datapath that gets no packet marks. */
+    public Fingerprint withMarkError(String reason) {
+        return new Fingerprint(table, datapath, datapathError, Optional.empty(), reason);
+    }
+
+    /** Returns true if no measurement failed. */
+    public boolean isComplete() {
+        return datapath.isPresent() && markError.isEmpty();
+    }
+
     /** Returns true if this switch supports the slot function. */
     public boolean supports(SlotFunction function) {
+        return measured(function).isPresent();
+    }
+
+    /** Returns the reason why this switch does not support the slot function; empty if it does. */
+    public String error(SlotFunction function) {
         return switch (function) {
-            case MULTIPATH -> true;
-            case DP_HASH -> datapath.isPresent();
+            case MULTIPATH -> "";
+            case DP_HASH -> datapathError;
+            case PACKET_MARK ->
+                mark.isEmpty() && markError.isEmpty()
+                        ? "it needs the kernel datapath; set dataplane.datapathType to 'system' on that node, or choose another function with 'lbctl cluster slot-function'"
+                        : markError;
         };
     }
 
@@ -60,7 +103,15 @@ public record Fingerprint(Digest table, Optional<Digest> datapath, String datapa
     public boolean agrees(Fingerprint other, SlotFunction function) {
         return supports(function)
                 && table.equals(other.table)
-                && (function == SlotFunction.MULTIPATH || datapath.equals(other.datapath));
+                && measured(function).equals(other.measured(function));
+    }
+
+    private Optional<Digest> measured(SlotFunction function) {
+        return switch (function) {
+            case MULTIPATH -> Optional.of(table);
+            case DP_HASH -> datapath;
+            case PACKET_MARK -> mark;
+        };
     }
 
     /**
@@ -70,7 +121,7 @@ public record Fingerprint(Digest table, Optional<Digest> datapath, String datapa
     public Optional<Digest> of(SlotFunction function) {
         return switch (function) {
             case MULTIPATH -> Optional.of(table);
-            case DP_HASH -> datapath.map(other -> combine(table, other));
+            case DP_HASH, PACKET_MARK -> measured(function).map(other -> combine(table, other));
         };
     }
 

@@ -3,6 +3,7 @@ package io.quorumlb.ovs.hash;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.SlotMark;
 import java.util.Arrays;
 
 /**
@@ -28,12 +29,15 @@ public final class SlotFormula {
      * @param function the cluster's slot function
      * @param fields the listener's hash fields
      * @param tuple the packet; not a fragment
-     * @param basis salt, 0..65535: the pool ID
-     * @param slots number of slots M, 1..65536; a power of two if the datapath hash is used
+     * @param basis salt, 0..65535: the pool ID; the packet mark has none
+     * @param slots number of slots M, 1..65536; a power of two unless {@code multipath} is used
      */
     public static int slot(SlotFunction function, HashFields fields, Tuple tuple, int basis, int slots) {
         if (slots < 1 || slots > SLOTS_MAX) {
             throw new IllegalArgumentException("slots must be 1..%d, got %d".formatted(SLOTS_MAX, slots));
+        }
+        if (function == SlotFunction.PACKET_MARK) {
+            return markHash(fields, tuple) & (slots - 1);
         }
         if (usesDatapathHash(function, fields, tuple.protocol())) {
             return datapathHash(tuple, basis) & (slots - 1);
@@ -44,6 +48,28 @@ public final class SlotFormula {
             case SOURCE_ADDRESS -> jhash(tuple.source().bytes(), basis);
         };
         return Integer.remainderUnsigned(hash, slots);
+    }
+
+    /** Returns the {@link SlotMark} that nftables gives a packet. Without ports, its upper half is arbitrary. */
+    public static int mark(Tuple tuple) {
+        byte[] source = tuple.source().bytes();
+        byte[] connection = Arrays.copyOf(source, 2 * source.length + Integer.BYTES);
+        System.arraycopy(tuple.destination().bytes(), 0, connection, source.length, source.length);
+        int ports = tuple.sourcePort() << Short.SIZE | tuple.destinationPort();
+        for (int at = 0; at < Integer.BYTES; at++) {
+            connection[connection.length - 1 - at] = (byte) (ports >>> (Byte.SIZE * at));
+        }
+        return (jhash(connection, SlotMark.SEED) & (-1 << SlotMark.CONNECTION_SHIFT))
+                | SlotMark.MARKER
+                | (jhash(source, SlotMark.SEED) >>> (Integer.SIZE - SlotMark.SOURCE_BITS));
+    }
+
+    private static int markHash(HashFields fields, Tuple tuple) {
+        int mark = mark(tuple);
+        byte[] source = tuple.source().bytes();
+        return fields == HashFields.FIVE_TUPLE && Tuple.hasPorts(tuple.protocol())
+                ? mark >>> SlotMark.CONNECTION_SHIFT
+                : (mark & (SlotMark.MARKER - 1)) | ((source[source.length - 1] & 1) << SlotMark.SOURCE_BITS);
     }
 
     /** Returns the slot of a fragment. The flow table hashes ignore the ports of all fragments, including the first. */
@@ -113,7 +139,7 @@ public final class SlotFormula {
         return mixed ^ (mixed >>> 16);
     }
 
-    /** {@code jhash_bytes}: Bob Jenkins' hash of 2006, whole words. */
+    /** {@code jhash_bytes}, and Linux's {@code jhash}: Bob Jenkins' hash of 2006, whole words. */
     private static int jhash(byte[] bytes, int basis) {
         int start = JHASH_START + bytes.length + basis;
         int[] state = {start, start, start};

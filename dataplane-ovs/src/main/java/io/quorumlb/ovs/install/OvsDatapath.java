@@ -83,6 +83,7 @@ public final class OvsDatapath implements Datapath {
 
     private volatile boolean closed;
     private volatile Runnable beforeInstall = () -> {};
+    private volatile SlotMarks marks = SlotMarks.NONE;
 
     /**
      * Creates the datapath without connecting.
@@ -139,6 +140,12 @@ public final class OvsDatapath implements Datapath {
         return this;
     }
 
+    /** Sets the provider of packet marks, before the first call. Returns this datapath. */
+    public OvsDatapath markedBy(SlotMarks provider) {
+        marks = provider;
+        return this;
+    }
+
     /** Coalesces external changes into one notification until the next full dump. */
     private void onExternalChange() {
         if (changeNotified.compareAndSet(false, true)) {
@@ -164,6 +171,7 @@ public final class OvsDatapath implements Datapath {
                 zoneManager.onNewConnection(this::control);
             }
             fullDumpConnection = open;
+            marks.onFlowDump(fullDump);
             return fullDump;
         } catch (OpenFlowException failed) {
             throw failure("read", failed);
@@ -208,6 +216,7 @@ public final class OvsDatapath implements Datapath {
         for (PortDescription port : description.ports()) {
             ports.put(port.name(), new SwitchPort(port.number(), port.name(), port.mac()));
         }
+        marks.onPorts(ports.values());
         var groups = new TreeMap<Integer, Group>();
         for (Group group : description.groups()) {
             if (owner.ownsGroup(group.id())) {
@@ -251,10 +260,12 @@ public final class OvsDatapath implements Datapath {
             for (Meter meter : delta.putMeters()) {
                 open.putMeter(meter);
             }
+            marks.beforeInstall(delta);
             ConntrackZoneControl.Change zones = zoneManager.begin(delta, this::control, open);
             learnsClients |= delta.add().stream().anyMatch(ClientEntries::isLearning);
             open.commit(delta, owner.value(), owner.mask());
             awaitRevalidation(open);
+            marks.afterInstall(delta);
             zoneManager.end(zones, open);
             for (int meter : delta.deleteMeters()) {
                 open.deleteMeter(meter);
@@ -415,7 +426,7 @@ public final class OvsDatapath implements Datapath {
      * @throws DatapathException if the switch could not be queried
      */
     public Fingerprint fingerprint(MacAddress source, MacAddress destination, int count) throws DatapathException {
-        return new SlotProbe(bridge, source, destination).fingerprint(count);
+        return marks.measure(new SlotProbe(bridge, source, destination).fingerprint(count), Corpus.tuples(count));
     }
 
     @Override

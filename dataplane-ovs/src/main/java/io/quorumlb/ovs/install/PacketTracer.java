@@ -2,6 +2,7 @@ package io.quorumlb.ovs.install;
 
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.ovs.hash.SlotFormula;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.openflow.OpenFlowException;
 import io.quorumlb.ovs.pipeline.PacketPath;
@@ -21,7 +22,7 @@ import java.util.regex.Pattern;
 /**
  * Traces a client's packet through the switch with {@code ofproto/trace}. A trace cannot compute the datapath hash.
  * Where that hash selects the slot, the tracer sends a real packet, which returns with its slot and is not forwarded,
- * and then traces the remaining tables.
+ * and then traces the remaining tables. A trace also bypasses nftables, so the tracer computes the packet mark.
  */
 public final class PacketTracer {
     /** A trace stops at a group that needs the datapath hash. */
@@ -52,9 +53,10 @@ public final class PacketTracer {
         // Any source MAC address works: no hash reads it.
         MacAddress router = intent.nextHop(tuple.source().family()).orElse(own);
         try (var control = UnixControl.open(bridge.controlSocket(), bridge.timeout())) {
-            String packet = "in_port=%d,%s=%d,%s"
+            String packet = "in_port=%d,pkt_mark=%#x,%s=%d,%s"
                     .formatted(
                             port.number(),
+                            SlotFormula.mark(tuple),
                             SourceNatFlows.STAGE.ovsName(),
                             SourceNatFlows.TRACED,
                             flowSyntax(tuple, router, own));

@@ -178,17 +178,7 @@ final class SlotProbe {
         List<Action> actions =
                 List.of(new Action.SetField(Field.REG4, SlotFunctions.PROBE_MARK), new Action.ToGroup(group));
         List<OutgoingFrame> frames = tuples.stream()
-                .map(tuple -> new OutgoingFrame(
-                        new TransportFrame(
-                                        destination,
-                                        source,
-                                        tuple.source(),
-                                        tuple.destination(),
-                                        tuple.protocol(),
-                                        tuple.sourcePort(),
-                                        tuple.destinationPort())
-                                .bytes(),
-                        actions))
+                .map(tuple -> new OutgoingFrame(frame(tuple, source, destination), actions))
                 .toList();
         try (var client = new OpenFlowClient(bridge.timeout(), bridge.echoTimeout(), SwitchWatcher.none());
                 OpenFlowConnection connection = client.connect(bridge.managementSocket())) {
@@ -196,6 +186,19 @@ final class SlotProbe {
                     .map(SlotProbe::slot)
                     .toList();
         }
+    }
+
+    /** Returns the first packet of a connection. */
+    static byte[] frame(Tuple tuple, MacAddress source, MacAddress destination) {
+        return new TransportFrame(
+                        destination,
+                        source,
+                        tuple.source(),
+                        tuple.destination(),
+                        tuple.protocol(),
+                        tuple.sourcePort(),
+                        tuple.destinationPort())
+                .bytes();
     }
 
     /** A packet-in omits registers that are zero. */

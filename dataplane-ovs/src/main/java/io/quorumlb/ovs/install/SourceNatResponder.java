@@ -2,6 +2,7 @@ package io.quorumlb.ovs.install;
 
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.ConntrackZones;
+import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.openflow.PacketInResponse;
@@ -37,7 +38,11 @@ final class SourceNatResponder {
                         packet.port(),
                         new OutgoingFrame(
                                 packet.frame(),
-                                List.of(new Action.DecTtl(), new Action.Resubmit(PipelineTable.INGRESS.id())))));
+                                List.of(
+                                        // A packet-out does not pass the nftables rule.
+                                        new Action.SetField(Field.PKT_MARK, packet.register(Field.PKT_MARK)),
+                                        new Action.DecTtl(),
+                                        new Action.Resubmit(PipelineTable.INGRESS.id())))));
     }
 
     private static PacketInResponse flush(int zone, TransportFrame tuple) {

@@ -112,6 +112,8 @@ public final class Cookie {
         CONNECTION_RATE(0x33),
         /** A counted drop with a reset or ICMP error: a nat pool cannot serve a client in a segment. */
         NAT_NEIGHBOUR(0x34),
+        /** A counted drop: the slot function needs a packet mark, and the packet has none. */
+        NO_MARK(0x35),
         /** Looks up or changes the connection table. */
         CONNECTION(0x38),
         /** Sends a copy of a connection, or accepts one from a peer. */

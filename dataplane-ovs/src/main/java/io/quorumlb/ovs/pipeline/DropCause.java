@@ -40,6 +40,8 @@ public enum DropCause {
     RATE_LIMIT,
     /** The client is in a segment and the pool uses nat, so the client is rejected. */
     NAT_NEIGHBOUR,
+    /** The nftables rule of the slot function did not mark the packet. */
+    NO_MARK,
     /** A table missed although it should always match. This is a bug. */
     DEFECT;
 
@@ -82,6 +84,7 @@ public enum DropCause {
                     FINGERPRINT,
                     MARKER -> Optional.empty();
             case NAT_NEIGHBOUR -> Optional.of(NAT_NEIGHBOUR);
+            case NO_MARK -> Optional.of(NO_MARK);
             case FRAGMENT -> Optional.of(FRAGMENT);
             case FAIL_CLOSE -> Optional.of(NO_MEMBER);
             case REJECT -> Optional.of(REJECTED);

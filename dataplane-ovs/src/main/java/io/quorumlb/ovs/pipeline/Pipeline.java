@@ -63,6 +63,7 @@ public final class Pipeline {
         SegmentClientFlows.addIngress(intent, pipeline.flows);
         intent.probes().ifPresent(probes -> VipProbeFlows.add(intent, probes, pipeline.flows));
         ListenerFlows.add(intent, pipeline.flows);
+        SlotMarkFlows.addShared(intent, pipeline.flows);
         HandoverFlows.shared(pipeline.flows);
         ConnectionTableFlows.addShared(intent, pipeline.flows);
         SortedSet<Forwarding> modes = modes(intent);

@@ -26,15 +26,15 @@ record SlotChoice(OptionalInt slot, int owner, int previous, boolean learning) {
 
     /** Returns the choice for a packet that matches the listener. */
     static SlotChoice of(SwitchIntent intent, ServedListener listener, Tuple tuple) {
-        SlotChoice current =
-                inSet(intent, SlotSets.activeSet(intent, listener), intent.slotFunction(), listener.hash(), tuple);
+        SlotChoice current = inSet(
+                intent, SlotSets.activeSet(intent, listener), intent.slotFunctionOf(listener), listener.hash(), tuple);
         if (RouteFlows.takesPreviousWay(intent, listener)) {
             ListenerHandover handover = listener.handover().orElseThrow();
             SlotChoice before = intent.pool(handover.previousPool())
                     .map(pool -> inSet(
                             intent,
                             SlotFunctions.previousSet(pool, handover),
-                            SlotFunction.MULTIPATH,
+                            handover.previousFunction(),
                             handover.previousHash(),
                             tuple))
                     .orElse(current);

@@ -6,6 +6,7 @@ import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.connection.ListenerHandover;
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
@@ -18,12 +19,15 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * Table 10: assigns a slot to a packet, by the flow table hash or by the datapath hash read in a group. The pool ID
- * salts both, so pools distribute a client independently of each other.
+ * salts both, so pools distribute a client independently of each other. {@link SlotMarkFlows} adds the third function.
  *
  * <p>The fingerprint flows and group are always installed. A packet with the probe mark gets its slot like any other,
  * and then goes only to the controller.
@@ -63,33 +67,61 @@ public final class SlotFunctions {
 
     /** Adds the flows that assign a pool's slots to the packets of a listener that reaches it. */
     static void add(SwitchIntent intent, ServedPool pool, ServedListener listener, FlowList flows) {
+        Match packets = Match.of().with(Field.REG3, listener.id());
         if (listener.fallsBackTo(pool.id())) {
-            flows.add(fallback(intent.slotFunction(), pool, listener));
+            addCurrentWay(intent, pool, listener, key(110, packets.with(Field.REG0, pool.id())), flows);
         } else if (listener.poolId() == pool.id()) {
-            flows.add(flow(intent.slotFunction(), pool, listener));
+            addCurrentWay(intent, pool, listener, key(100, packets), flows);
         }
-        listener.handover()
+        previousWay(intent, pool, listener)
+                .ifPresent(handover -> addPreviousWay(intent, pool, listener, handover, flows));
+    }
+
+    private static FlowKey key(int priority, Match match) {
+        return new FlowKey(PipelineTable.SLOT_FUNCTION.id(), priority, match);
+    }
+
+    private static void addCurrentWay(
+            SwitchIntent intent, ServedPool pool, ServedListener listener, FlowKey key, FlowList flows) {
+        SlotFunction function = intent.slotFunctionOf(listener);
+        List<Action> first = usesGroup(function, listener.hash(), listener) ? List.of() : AffinityFlows.intercept(pool);
+        new Way(key, Cookie.Kind.LISTENER, first, function, listener.hash()).add(pool, listener, flows);
+    }
+
+    private static void addPreviousWay(
+            SwitchIntent intent, ServedPool pool, ServedListener listener, ListenerHandover handover, FlowList flows) {
+        Match match =
+                ConnectionState.FLAGS.on(ConnectionState.PREVIOUS_WAY).match().with(Field.REG3, listener.id());
+        List<Action> first = List.of(new Action.SetField(Field.REG0, previousSet(pool, handover)));
+        new Way(
+                        key(150, match),
+                        Cookie.Kind.CONNECTION,
+                        first,
+                        previousFunction(intent, listener, handover),
+                        handover.previousHash())
+                .add(pool, listener, flows);
+    }
+
+    private static Optional<ListenerHandover> previousWay(
+            SwitchIntent intent, ServedPool pool, ServedListener listener) {
+        return listener.handover()
                 .filter(handover ->
-                        handover.previousPool() == pool.id() && RouteFlows.takesPreviousWay(intent, listener))
-                .ifPresent(handover -> flows.add(previousWay(pool, listener, handover)));
+                        handover.previousPool() == pool.id() && RouteFlows.takesPreviousWay(intent, listener));
     }
 
     /**
-     * Returns the flow for a listener's previous way. It never uses a group: a packet gets only one datapath hash, which
-     * the current way may need with another salt. {@code multipath} computes the same slot wherever nodes can agree on
-     * the datapath hash.
+     * Returns the function that computes a previous way. A packet gets only one datapath hash, which the current way may
+     * need with another salt, so {@code multipath} replaces it. The slot is the same wherever several nodes can agree on
+     * the datapath hash. A single node on the kernel datapath keeps its group if it can.
      */
-    private static Flow previousWay(ServedPool pool, ServedListener listener, ListenerHandover handover) {
-        Match match =
-                ConnectionState.FLAGS.on(ConnectionState.PREVIOUS_WAY).match().with(Field.REG3, listener.id());
-        int set = previousSet(pool, handover);
-        return new Flow(
-                new FlowKey(PipelineTable.SLOT_FUNCTION.id(), 150, match),
-                Cookie.of(Cookie.Kind.CONNECTION, pool.id(), listener.id()),
-                List.of(
-                        Instruction.ApplyActions.of(
-                                new Action.SetField(Field.REG0, set), multipath(pool, handover.previousHash())),
-                        Pipeline.goTo(PipelineTable.SLOTS)));
+    private static SlotFunction previousFunction(
+            SwitchIntent intent, ServedListener listener, ListenerHandover handover) {
+        if (handover.previousFunction() != SlotFunction.DP_HASH) {
+            return handover.previousFunction();
+        }
+        boolean otherSalt = usesGroup(intent.slotFunctionOf(listener), listener.hash(), listener)
+                && SlotSets.poolOf(SlotSets.activeSet(intent, listener)) != handover.previousPool();
+        return intent.datapath() == DatapathType.SYSTEM && !otherSalt ? SlotFunction.DP_HASH : SlotFunction.MULTIPATH;
     }
 
     /** Returns the slot set of a listener's previous way. */
@@ -97,45 +129,42 @@ public final class SlotFunctions {
         return handover.previousFailOpen() && pool.failOpen().isPresent() ? SlotSets.failOpen(pool.id()) : pool.id();
     }
 
-    private static Action multipath(ServedPool pool, HashFields hash) {
-        return new Action.Multipath(packetFields(hash), pool.id(), pool.hashedSlots() - 1, Field.REG1);
-    }
-
-    /** Returns the flow that assigns slots to a listener's packets. */
-    static Flow flow(SlotFunction function, ServedPool pool, ServedListener listener) {
-        return flow(function, pool, listener, 100, Match.of().with(Field.REG3, listener.id()));
-    }
-
-    /** Returns the flow that assigns slots in the listener's fallback pool. */
-    static Flow fallback(SlotFunction function, ServedPool pool, ServedListener listener) {
-        Match match = Match.of().with(Field.REG0, pool.id()).with(Field.REG3, listener.id());
-        return flow(function, pool, listener, 110, match);
-    }
-
-    private static Flow flow(
-            SlotFunction function, ServedPool pool, ServedListener listener, int priority, Match match) {
-        var key = new FlowKey(PipelineTable.SLOT_FUNCTION.id(), priority, match);
-        long cookie = Cookie.of(Cookie.Kind.LISTENER, pool.id(), listener.id());
-        List<Action> hash = new ArrayList<>(AffinityFlows.intercept(pool));
-        hash.add(multipath(pool, listener.hash()));
-        return usesGroup(function, listener)
-                ? new Flow(key, cookie, List.of(Instruction.ApplyActions.of(new Action.ToGroup(groupOf(pool.id())))))
-                : new Flow(
+    /**
+     * One way of hashing a listener's packets.
+     *
+     * @param first the actions before the hash
+     */
+    private record Way(FlowKey key, Cookie.Kind kind, List<Action> first, SlotFunction function, HashFields hash) {
+        void add(ServedPool pool, ServedListener listener, FlowList flows) {
+            long cookie = Cookie.of(kind, pool.id(), listener.id());
+            BiConsumer<FlowKey, List<Action>> toSlots = (packets, slot) ->
+                    flows.add(new Flow(packets, cookie, List.of(apply(slot), Pipeline.goTo(PipelineTable.SLOTS))));
+            if (function == SlotFunction.PACKET_MARK) {
+                SlotMarkFlows.forEachFlow(key, listener, hash, pool.hashedSlots(), toSlots);
+            } else if (usesGroup(function, hash, listener)) {
+                flows.add(new Flow(key, cookie, List.of(apply(List.of(new Action.ToGroup(groupOf(pool.id())))))));
+            } else {
+                toSlots.accept(
                         key,
-                        cookie,
-                        List.of(
-                                new Instruction.ApplyActions(hash),
-                                new Instruction.GotoTable(PipelineTable.SLOTS.id())));
+                        List.of(new Action.Multipath(
+                                packetFields(hash), pool.id(), pool.hashedSlots() - 1, Field.REG1)));
+            }
+        }
+
+        private Instruction apply(List<Action> slot) {
+            return new Instruction.ApplyActions(
+                    Stream.concat(first.stream(), slot.stream()).toList());
+        }
     }
 
     /** Returns true if the datapath hash selects the slot. It covers ports for TCP only, and cannot leave them out. */
-    private static boolean usesGroup(SlotFunction function, ServedListener listener) {
+    private static boolean usesGroup(SlotFunction function, HashFields hash, ServedListener listener) {
         boolean tcp = switch (listener.traffic()) {
             case Traffic.Ports ports -> ports.protocol() == Protocol.TCP;
             case Traffic.AllPorts(var transport) -> transport == Protocol.TCP;
             case Traffic.Everything _ -> false;
         };
-        return tcp && function == SlotFunction.DP_HASH && listener.hash() == HashFields.FIVE_TUPLE;
+        return tcp && function == SlotFunction.DP_HASH && hash == HashFields.FIVE_TUPLE;
     }
 
     /** Returns all desired groups, by ID. */
@@ -145,7 +174,13 @@ public final class SlotFunctions {
         for (ServedPool pool : intent.pools()) {
             boolean used = intent.listeners().stream()
                     .filter(listener -> listener.reaches(pool.id()))
-                    .anyMatch(listener -> usesGroup(intent.slotFunction(), listener));
+                    .anyMatch(listener -> usesGroup(intent.slotFunctionOf(listener), listener.hash(), listener)
+                            || previousWay(intent, pool, listener)
+                                    .filter(handover -> usesGroup(
+                                            previousFunction(intent, listener, handover),
+                                            handover.previousHash(),
+                                            listener))
+                                    .isPresent());
             if (used) {
                 int id = groupOf(pool.id());
                 groups.put(id, group(id, pool.id(), pool.hashedSlots()));

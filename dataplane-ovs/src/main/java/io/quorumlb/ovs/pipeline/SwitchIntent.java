@@ -38,7 +38,7 @@ import java.util.TreeSet;
  * @param listeners the listeners to serve
  * @param pools tables and members
  * @param routers addresses of the routers on the uplink, whose ARP and ND announcements the node accepts
- * @param slotFunction the hash that assigns slots to TCP connections
+ * @param slotFunction the hash that assigns slots to packets
  * @param datapath the datapath type, which determines the available actions
  * @param zones the conntrack zones that the flows use
  * @param segmentClients whether hosts in the segments that call a VIP are served or rejected; otherwise their packets
@@ -117,6 +117,11 @@ public record SwitchIntent(
     /** Returns the mode in which a listener's packets are forwarded: that of its pool, if the pool is served. */
     public Forwarding forwardingOf(ServedListener listener) {
         return pool(listener.poolId()).map(ServedPool::forwarding).orElse(listener.forwarding());
+    }
+
+    /** Returns the slot function of a listener's new connections. */
+    public SlotFunction slotFunctionOf(ServedListener listener) {
+        return listener.handover().flatMap(ListenerHandover::heldFunction).orElse(slotFunction);
     }
 
     /** Returns the MAC address of a family's next-hop router, if it is resolved. */

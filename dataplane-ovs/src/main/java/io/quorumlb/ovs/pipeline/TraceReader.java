@@ -27,6 +27,9 @@ public final class TraceReader {
     private static final Pattern WRITTEN = Pattern.compile("^ *set_field:(0x[0-9a-f]{1,8}|0)->reg([0-3])\\s*$");
     private static final Pattern COMPUTED =
             Pattern.compile("^ *-> NXM_NX_REG([0-3])\\[\\] is now (0x[0-9a-f]{1,8}|0)\\s*$");
+    private static final Pattern SLOT_BITS =
+            Pattern.compile("^ *-> NXM_NX_REG1\\[(\\d{1,2})(?:\\.\\.\\d{1,2})?\\] is now (0x[0-9a-f]{1,8}|\\d)\\s*$");
+
     private static final int SLOT_SET = 0;
     private static final int SLOT = 1;
     private static final int MEMBER = 2;
@@ -78,6 +81,7 @@ public final class TraceReader {
         Matcher step = STEP.matcher(line);
         Matcher written = WRITTEN.matcher(line);
         Matcher computed = COMPUTED.matcher(line);
+        Matcher slotBits = SLOT_BITS.matcher(line);
         Matcher output = OUTPUT.matcher(line);
         Matcher setMac = MAC.matcher(line);
         if (step.find()) {
@@ -91,6 +95,8 @@ public final class TraceReader {
             write(Integer.parseInt(written.group(2)), number(written.group(1)));
         } else if (computed.find()) {
             write(Integer.parseInt(computed.group(1)), number(computed.group(2)));
+        } else if (slotBits.find()) {
+            write(SLOT, register(SLOT).orElse(0) | number(slotBits.group(2)) << Integer.parseInt(slotBits.group(1)));
         } else if (output.find()) {
             port = OptionalInt.of(Integer.parseInt(output.group(1)));
         } else if (setMac.find()) {
@@ -148,6 +154,7 @@ public final class TraceReader {
             case SOLICITATION -> "a neighbour solicitation, which the controller responds to";
             case CLAIM -> "another node's claim to a VIP";
             case YIELD -> "this node has yielded the VIP to a higher ownership revision";
+            case NO_MARK -> "the nftables rule of the slot function did not mark the packet";
             case FRAGMENT -> "an IP fragment";
             case NO_SOURCE_PORT -> "this node has no source address with a free port in the member's segment";
             case CONNTRACK_FULL -> "the conntrack zone of source NAT is full";

@@ -3,6 +3,7 @@ package io.quorumlb.node.core.forwarding;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.pool.ListenerWayChange;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.maglev.HashFields;
@@ -78,6 +79,7 @@ final class TrackingIntents {
                         change.previous().hash(),
                         change.previous().function(),
                         change.pools(),
-                        change.learningRevision() > 0));
+                        change.learningRevision() > 0,
+                        change.held().map(ListenerWayChange.Held::function)));
     }
 }
