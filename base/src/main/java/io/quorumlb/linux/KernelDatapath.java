@@ -43,14 +43,7 @@ public final class KernelDatapath {
         }
         int socket = Netlink.openGeneric();
         try {
-            MemorySegment family = query(
-                    socket,
-                    new NetlinkBatch()
-                            .message(GENL_ID_CTRL, 0)
-                            .bytes(CTRL_CMD_GETFAMILY, 1, 0, 0)
-                            .attribute(CTRL_ATTR_FAMILY_NAME, FAMILY));
-            byte[] number = NetlinkAttributes.of(family, GENL_HEADER_BYTES).bytes(CTRL_ATTR_FAMILY_ID);
-            int type = Short.toUnsignedInt(value(number, Short.BYTES).getShort());
+            int type = familyId(socket);
             return lacksUpcallHandlers(query(
                     socket,
                     new NetlinkBatch()
@@ -66,6 +59,32 @@ public final class KernelDatapath {
         } finally {
             Libc.close(socket);
         }
+    }
+
+    /** Returns true if the kernel has the datapath. The query loads the module if it is installed. */
+    public static boolean isAvailable() {
+        try {
+            int socket = Netlink.openGeneric();
+            try {
+                return familyId(socket) != 0;
+            } finally {
+                Libc.close(socket);
+            }
+        } catch (LinuxException _) {
+            // Open vSwitch would fail on the same query.
+            return false;
+        }
+    }
+
+    private static int familyId(int socket) throws LinuxException {
+        MemorySegment family = query(
+                socket,
+                new NetlinkBatch()
+                        .message(GENL_ID_CTRL, 0)
+                        .bytes(CTRL_CMD_GETFAMILY, 1, 0, 0)
+                        .attribute(CTRL_ATTR_FAMILY_NAME, FAMILY));
+        byte[] number = NetlinkAttributes.of(family, GENL_HEADER_BYTES).bytes(CTRL_ATTR_FAMILY_ID);
+        return Short.toUnsignedInt(value(number, Short.BYTES).getShort());
     }
 
     /** Returns whether a kernel release reports its upcall handlers, which Linux does since 6.1. */

@@ -34,4 +34,10 @@ public record ListenerWayChange(
     public ListenerWayChange {
         pools = Collections.unmodifiableSortedSet(new TreeSet<>(pools));
     }
+
+    /** Returns true if the previous or the held way has this slot function. */
+    public boolean uses(SlotFunction function) {
+        return previous.function() == function
+                || held.filter(way -> way.function() == function).isPresent();
+    }
 }

@@ -22,6 +22,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.pool.ListenerWay;
 import io.quorumlb.consensus.pool.ListenerWayChange;
+import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.MemberKey;
@@ -235,6 +236,25 @@ class ListenerHandoversTest {
         web.apply(new Command.SetSlotFunction(SlotFunction.DP_HASH));
         assertEquals(ORIGINAL, change().previous());
         assertEquals(Set.of(WEB), poolsInHandover());
+    }
+
+    @Test
+    void packetMarkConcernsAllListenersAndWaitsUntilTheyAreTracked() {
+        cluster.listen("dns", "green", Protocol.UDP, 53);
+        web.apply(new Command.SetSlotFunction(SlotFunction.PACKET_MARK));
+        assertEquals(Set.of(WEB, green), poolsInHandover());
+        assertEquals(Optional.of(SlotFunction.MULTIPATH), web.state.heldWay(WWW).map(ListenerWayChange.Held::function));
+        web.apply(new Command.MoveListeners(web.state.handovers().revision()));
+        assertEquals(Optional.empty(), web.state.heldWay(WWW));
+
+        web.apply(new Command.EndHandovers(
+                new TreeSet<>(poolsInHandover()), web.state.handovers().revision()));
+        web.apply(new Command.SetSlotFunction(SlotFunction.MULTIPATH));
+        assertEquals(
+                Optional.of(SlotFunction.PACKET_MARK), web.state.heldWay(WWW).map(ListenerWayChange.Held::function));
+        assertEquals(
+                web.state.handovers(),
+                SnapshotCodec.fromWire(SnapshotCodec.toWire(web.state)).handovers());
     }
 
     @Test

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * repairs it whenever the kernel reports a change of the ruleset or of an interface. The rule outlives the controller,
  * as the flows do. Thread-safe.
  */
-public final class KernelSlotMarks implements SlotMarks, AutoCloseable {
+public final class KernelSlotMarks implements SlotMarks {
     private static final Logger LOG = LoggerFactory.getLogger(KernelSlotMarks.class);
     private static final Duration AUDIT_PERIOD = Duration.ofSeconds(10);
 

@@ -9,7 +9,7 @@ import java.util.Collection;
 import java.util.List;
 
 /** Provides the packet marks that a switch's flows read. The defaults suit the userspace datapath, which has none. */
-public interface SlotMarks {
+public interface SlotMarks extends AutoCloseable {
     SlotMarks NONE = new SlotMarks() {};
 
     /** Called with each complete flow dump. */
@@ -32,4 +32,7 @@ public interface SlotMarks {
     default Fingerprint measure(Fingerprint fingerprint, List<Tuple> corpus) {
         return fingerprint;
     }
+
+    @Override
+    default void close() {}
 }

@@ -122,7 +122,6 @@ public class KernelSlotMarksTest {
     @Test
     void savedRulesetLoadsAndIsReplaced() throws InterruptedException {
         marks.onFlowDump(snapshot(UNMARKED));
-        System.out.println(namespace.run("nft", "list ruleset") + namespace.run("nft", "-j", "list ruleset"));
         namespace.run("sh", "-c", "{ echo flush ruleset; nft list ruleset; } | nft -f -");
         assertEquals("the rules of chain to_switch are missing or altered", repairs.take());
     }

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.kernel;
 
+import io.quorumlb.ovs.install.KernelSlotMarksTest;
 import io.quorumlb.ovs.pipeline.AffinityPacketsTest;
 import io.quorumlb.ovs.pipeline.ConnectionRatePacketsTest;
 import io.quorumlb.ovs.pipeline.ConnectionTablePacketsTest;
@@ -10,6 +11,7 @@ import io.quorumlb.ovs.pipeline.OwnedVipPacketsTest;
 import io.quorumlb.ovs.pipeline.RealPacketsTest;
 import io.quorumlb.ovs.pipeline.ReplyEntryPacketsTest;
 import io.quorumlb.ovs.pipeline.SegmentClientPacketsTest;
+import io.quorumlb.ovs.pipeline.SlotMarkPacketsTest;
 import io.quorumlb.ovs.pipeline.SourceNatFailoverPacketsTest;
 import io.quorumlb.ovs.pipeline.SourceNatPacketsTest;
 import io.quorumlb.ovs.pipeline.SweepPacketsTest;
@@ -52,6 +54,7 @@ class KernelDatapathTest {
                 ConnectionTablePacketsTest.class,
                 SweepPacketsTest.class),
         SOURCE_NAT(SourceNatPacketsTest.class, SourceNatFailoverPacketsTest.class),
+        SLOT_MARK(KernelSlotMarksTest.class, SlotMarkPacketsTest.class),
         SHARED_STATE(ReplyEntryPacketsTest.class, AffinityPacketsTest.class);
 
         @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list

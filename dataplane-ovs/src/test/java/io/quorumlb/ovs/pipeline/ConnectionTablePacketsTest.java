@@ -49,6 +49,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Carries real connections through changes on three switches without controllers. The client's neighbour entry chooses
@@ -200,10 +201,10 @@ public class ConnectionTablePacketsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(SlotFunction.class)
+    @MethodSource("slotFunctions")
     void fewerSlotsBreakNoConnection(SlotFunction tested) throws DatapathException {
-        // Kernels disagree about the datapath hash.
-        function = PrivateSwitch.onKernel() ? SlotFunction.MULTIPATH : tested;
+
+        function = tested;
         ServedPool many = reweighted(onFirst(), 1024, 10, 10);
         serve(idle(many));
         List<Greeting> older = open(1, 3 * CONNECTIONS);
@@ -217,9 +218,9 @@ public class ConnectionTablePacketsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(SlotFunction.class)
+    @MethodSource("slotFunctions")
     void listenerMovesToAnotherPoolDuringADrain(SlotFunction tested) throws DatapathException {
-        function = PrivateSwitch.onKernel() ? SlotFunction.MULTIPATH : tested;
+        function = tested;
         ServedPool both = reweighted(onFirst(), SLOTS, 10, 10);
         serve(idle(both));
         List<Greeting> older = open(1, 2 * CONNECTIONS);
@@ -390,6 +391,12 @@ public class ConnectionTablePacketsTest {
         await(() -> counted(new FlowCounterKey.Ended(MEMBER_1)) == 2);
         assertEquals(CONNECTIONS, counted(new FlowCounterKey.Heard(MEMBER_1)));
         assertTrue(counted(new FlowCounterKey.Older(POOL)) >= 2 * CONNECTIONS);
+    }
+
+    /** Returns the functions on which the switches agree. */
+    static List<SlotFunction> slotFunctions() {
+        return List.of(
+                SlotFunction.MULTIPATH, PrivateSwitch.onKernel() ? SlotFunction.PACKET_MARK : SlotFunction.DP_HASH);
     }
 
     private ServedPool onFirst() {

@@ -136,7 +136,7 @@ public class HandoverPacketsTest {
 
     /** A packet's slot is its hash modulo their number, by both functions: else those that do not move would break as well. */
     @ParameterizedTest(name = "{0}")
-    @EnumSource(SlotFunction.class)
+    @EnumSource(names = {"MULTIPATH", "DP_HASH"})
     void moreSlotsAndAnotherAlgorithmBreakNoConnection(SlotFunction function) throws Exception {
         ServedPool small = PoolChanges.upgraded(pool(IpFamily.IPV4), HashAlgoVersion.V1, 1024);
         ServedPool large = PoolChanges.upgraded(small, HashAlgoVersion.V1, 4096);

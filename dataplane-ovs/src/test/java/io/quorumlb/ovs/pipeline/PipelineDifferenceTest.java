@@ -153,7 +153,9 @@ class PipelineDifferenceTest {
                         intent.slotFunction(),
                         DatapathType.NETDEV);
             }
-            case 9 -> intent.withSlotFunction(random.nextBoolean() ? SlotFunction.DP_HASH : SlotFunction.MULTIPATH);
+            case 9 ->
+                intent.withSlotFunction(
+                        List.of(SlotFunction.values()).get(random.nextInt(SlotFunction.values().length)));
             case 10 -> {
                 List<ServedListener> listeners = new ArrayList<>(intent.listeners());
                 if (listeners.size() > 1) {

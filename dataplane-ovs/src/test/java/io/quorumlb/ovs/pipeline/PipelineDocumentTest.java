@@ -64,6 +64,7 @@ class PipelineDocumentTest {
                     sharing(IpFamily.IPV6),
                     sharingReplicated(),
                     directAndLimited(),
+                    DualStackFixture.intent().withSlotFunction(SlotFunction.PACKET_MARK),
                     sourceNat(IpFamily.IPV6, DatapathType.NETDEV, true),
                     sourceNat(IpFamily.IPV4, DatapathType.SYSTEM, false),
                     EmptyPoolFixture.empty(_ -> new EmptyPolicy.FailOpen()),

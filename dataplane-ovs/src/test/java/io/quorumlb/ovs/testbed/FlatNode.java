@@ -13,6 +13,7 @@ import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.OvsBridge;
 import io.quorumlb.ovs.install.OvsDatapath;
+import io.quorumlb.ovs.install.SlotMarks;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.pipeline.ConnectionRateFlows;
@@ -40,6 +41,7 @@ public final class FlatNode implements AutoCloseable {
     private final SortedSet<IpAddress> redirected = new TreeSet<>();
     private volatile Optional<SwitchIntent> intent = Optional.empty();
     private @Nullable OvsDatapath datapath;
+    private SlotMarks marks = SlotMarks.NONE;
 
     FlatNode(int number, FlatHost host, Path directory) {
         this.number = number;
@@ -100,7 +102,8 @@ public final class FlatNode implements AutoCloseable {
                     SwitchWatcher.none(),
                     () -> intent,
                     (zone, entriesMax) -> host.namespace().call(() -> KernelConntrack.read(zone, entriesMax)));
-            DualStackLab.connected(datapath);
+            marks = PrivateSwitch.onKernel() ? new NamespaceMarks(host.namespace(), SHARED.name()) : SlotMarks.NONE;
+            DualStackLab.connected(datapath.markedBy(marks));
         }
         return datapath;
     }
@@ -166,6 +169,7 @@ public final class FlatNode implements AutoCloseable {
     public void stopController() {
         if (datapath != null) {
             datapath.close();
+            marks.close();
             datapath = null;
         }
     }

@@ -13,7 +13,7 @@ import java.util.Collection;
 import java.util.List;
 
 /** Runs {@link KernelSlotMarks} in a network namespace, which its audit thread inherits. */
-public final class NamespaceMarks implements SlotMarks, AutoCloseable {
+public final class NamespaceMarks implements SlotMarks {
     private final Namespace namespace;
     private final KernelSlotMarks marks;
 

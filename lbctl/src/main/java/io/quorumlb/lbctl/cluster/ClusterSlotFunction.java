@@ -9,16 +9,17 @@ import io.quorumlb.proto.v1.SlotFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Sets the hash function that maps TCP connections to slots. */
+/** Sets the hash function that maps connections to slots. */
 @Command(
-        description = "Set the hash that maps TCP connections to slots. All nodes switch at once. Established"
+        description = "Set the hash that maps connections to slots. All nodes switch at once. Established"
                 + " connections are kept from feature level 2; below it most of them can break.",
         footer = "lbctl cluster slot-function dp-hash")
 public final class ClusterSlotFunction implements SessionCommand {
     @Parameters(
-            paramLabel = "multipath|dp-hash",
+            paramLabel = "multipath|dp-hash|packet-mark",
             description = "multipath: works everywhere and uses one datapath flow per connection. dp-hash: uses one per"
-                    + " listener, slot and client TTL; rejected unless every node has verified it on its switch.")
+                    + " listener, slot and client TTL, on the userspace datapath. packet-mark: the same on the kernel"
+                    + " datapath. Rejected unless every node has verified the function.")
     private String function = "";
 
     @Override

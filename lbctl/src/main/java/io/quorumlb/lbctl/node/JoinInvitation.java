@@ -59,11 +59,11 @@ final class JoinInvitation {
                 .formatted(credentials.get().certificate().file()));
         ListNodesResponse nodes =
                 session.read(PagedList.single(stub -> stub.listNodes(ListNodesRequest.getDefaultInstance())));
-        String cluster = session.read(
-                        PagedList.single(stub -> stub.getClusterStatus(GetClusterStatusRequest.getDefaultInstance())))
-                .getClusterId();
+        var status = session.read(
+                PagedList.single(stub -> stub.getClusterStatus(GetClusterStatusRequest.getDefaultInstance())));
         var offer = JoinOffer.newBuilder()
-                .setClusterId(cluster)
+                .setClusterId(status.getClusterId())
+                .setSlotFunctionValue(status.getSlotFunctionValue())
                 .setNode(node)
                 .addAllNodes(nodes.getNodesList())
                 .setCertificate(credentials.get().certificate().text())

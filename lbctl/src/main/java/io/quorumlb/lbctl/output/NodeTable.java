@@ -179,7 +179,10 @@ public final class NodeTable {
      * identically.
      */
     private static String fingerprint(SwitchFingerprint fingerprint) {
-        return Stream.of(fingerprint.getTable(), fingerprint.getDatapath())
+        // The kernel's own datapath hash differs on every host.
+        String datapath =
+                fingerprint.getPacketMark().isEmpty() ? fingerprint.getDatapath() : fingerprint.getPacketMark();
+        return Stream.of(fingerprint.getTable(), datapath)
                 .filter(hex -> !hex.isEmpty())
                 .map(hex -> hex.substring(0, Math.min(FINGERPRINT_DIGITS, hex.length())))
                 .collect(Collectors.joining("/"));

@@ -33,6 +33,16 @@ final class PlannedChanges {
         this.forwarding = new ForwardingChanges(world, dice.fork("source addresses"));
     }
 
+    /** Returns the slot functions that the switches support. Half of these scenarios have packet marks. */
+    static List<SlotFunction> slotFunctions(WorldSettings settings) {
+        return settings.kind() == WorldSettings.Kind.CONNECTIONS
+                        && new SeededRandom(settings.seed())
+                                .fork("packet marks")
+                                .percent(50)
+                ? List.of(SlotFunction.values())
+                : List.of(SlotFunction.MULTIPATH, SlotFunction.DP_HASH);
+    }
+
     Command next() {
         Model model = world.checks.canon.latest().model();
         Pool pool = model.pool(dice.percent(75) ? SimTopology.POOL : ConnectionScenario.SPARE)
@@ -43,7 +53,7 @@ final class PlannedChanges {
                         pool.name(),
                         dice.pick(List.of(HashAlgoVersion.values())),
                         world.settings.slots() << dice.below(2));
-            case 2 -> new Command.SetSlotFunction(dice.pick(List.of(SlotFunction.values())));
+            case 2 -> new Command.SetSlotFunction(dice.pick(slotFunctions(world.settings)));
             case 3 ->
                 dice.percent(50)
                         ? new Command.UpdatePool(

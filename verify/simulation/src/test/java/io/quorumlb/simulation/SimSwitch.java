@@ -1,5 +1,6 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -85,6 +86,9 @@ final class SimSwitch {
                 world.topology.ports(node.id).values(),
                 world::now,
                 copy -> world.lan.sendCopy(node, copy));
+        if (PlannedChanges.slotFunctions(world.settings).contains(SlotFunction.PACKET_MARK)) {
+            model.setFingerprint(Fingerprint.predicted().withPredictedMarks());
+        }
     }
 
     /** Reads the switch after a while; the answer comes after another. */

@@ -134,6 +134,8 @@ public final class NodeCore {
                 HashFingerprint.onTaken(step, number, fingerprint);
             case NodeEvent.FingerprintFailed(long number, String reason) ->
                 HashFingerprint.onFailed(step, number, reason);
+            case NodeEvent.SlotRuleRepaired(String difference) -> HashFingerprint.onRuleRepaired(step, difference);
+            case NodeEvent.SlotRuleFailed(String reason) -> HashFingerprint.onRuleFailed(step, reason);
             case NodeEvent.TableTransferred result -> TableTransfers.onTransferred(step, result);
             case NodeEvent.TableTransferFailed(long number, String reason) ->
                 TableTransfers.onFailed(step, number, reason);

@@ -8,6 +8,7 @@ import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.pipeline.SlotMarkFlows;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -17,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -42,6 +45,7 @@ final class Classifier {
             Field.CT_STATE,
             Field.CT_MARK,
             Field.CT_LABEL,
+            Field.PKT_MARK,
             Field.TCP_FLAGS);
 
     /** The number of flows that a packet may match before the switch drops it. */
@@ -90,6 +94,10 @@ final class Classifier {
     }
 
     private final SortedMap<Integer, List<CompiledFlow>> tables = new TreeMap<>();
+
+    /** The ports on which a controller would keep the nftables rule of the slot function. */
+    private final SortedSet<Integer> markedPorts = new TreeSet<>();
+
     private final IntPredicate portExists;
     private final Map<Integer, Group> groups;
     private final LearnedFlows learned;
@@ -107,6 +115,7 @@ final class Classifier {
         this.groups = new TreeMap<>(groups);
         for (Flow flow : flows) {
             tables.computeIfAbsent(flow.key().table(), _ -> new ArrayList<>()).add(new CompiledFlow(flow));
+            SlotMarkFlows.portOf(flow.key()).ifPresent(markedPorts::add);
         }
     }
 
@@ -145,6 +154,9 @@ final class Classifier {
         // A TCP packet without flags counts as the SYN of a new connection.
         if (fields[FieldIndex.of(Field.TCP_FLAGS)] == 0 && fields[FieldIndex.of(Field.IP_PROTO)] == IPPROTO_TCP) {
             fields[FieldIndex.of(Field.TCP_FLAGS)] = SYN;
+        }
+        if (markedPorts.contains(packet.inPort())) {
+            fields[FieldIndex.of(Field.PKT_MARK)] = PacketHash.mark(fields);
         }
         var traversal = new Traversal(fields, observer, conntrack);
         traversal.lookUp(0, fields);

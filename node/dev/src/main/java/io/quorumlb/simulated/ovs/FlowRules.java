@@ -89,6 +89,7 @@ public final class FlowRules {
                     REG5,
                     REG6,
                     REG7,
+                    PKT_MARK,
                     REG12,
                     REG13,
                     REG14,

@@ -32,22 +32,34 @@ public final class PacketHash {
         return slot(SlotFunction.DP_HASH, HashFields.FIVE_TUPLE, values, basis, slots);
     }
 
+    /** Returns the packet mark that the nftables rule writes; 0 for a non-IP packet. */
+    static long mark(long[] values) {
+        return isIp(values) ? Integer.toUnsignedLong(SlotFormula.mark(tuple(values))) : 0;
+    }
+
     private static int slot(SlotFunction function, HashFields fields, long[] values, int basis, int slots) {
-        long type = values[FieldIndex.of(Field.ETH_TYPE)];
-        if (type != ETH_TYPE_IPV4 && type != ETH_TYPE_IPV6) {
+        if (!isIp(values)) {
             return 0;
         }
-        boolean isIpv4 = type == ETH_TYPE_IPV4;
+        return values[FieldIndex.of(Field.IP_FRAG)] != 0
+                ? SlotFormula.slotOfFragment(fields, tuple(values), basis, slots)
+                : SlotFormula.slot(function, fields, tuple(values), basis, slots);
+    }
+
+    private static boolean isIp(long[] values) {
+        long type = values[FieldIndex.of(Field.ETH_TYPE)];
+        return type == ETH_TYPE_IPV4 || type == ETH_TYPE_IPV6;
+    }
+
+    private static Tuple tuple(long[] values) {
+        boolean isIpv4 = values[FieldIndex.of(Field.ETH_TYPE)] == ETH_TYPE_IPV4;
         boolean udp = values[FieldIndex.of(Field.IP_PROTO)] == Tuple.UDP;
-        var tuple = new Tuple(
+        return new Tuple(
                 isIpv4 ? ipv4(values, Field.IPV4_SRC) : ipv6(values, Field.IPV6_SRC),
                 isIpv4 ? ipv4(values, Field.IPV4_DST) : ipv6(values, Field.IPV6_DST),
                 (int) values[FieldIndex.of(Field.IP_PROTO)],
                 (int) values[FieldIndex.of(udp ? Field.UDP_SRC : Field.TCP_SRC)],
                 (int) values[FieldIndex.of(udp ? Field.UDP_DST : Field.TCP_DST)]);
-        return values[FieldIndex.of(Field.IP_FRAG)] != 0
-                ? SlotFormula.slotOfFragment(fields, tuple, basis, slots)
-                : SlotFormula.slot(function, fields, tuple, basis, slots);
     }
 
     private static IpAddress ipv4(long[] values, Field field) {

@@ -8,7 +8,9 @@ import io.quorumlb.linux.Offload;
 import io.quorumlb.linux.Route;
 import io.quorumlb.linux.Routes;
 import io.quorumlb.linux.SharedInterface;
+import io.quorumlb.linux.SlotMarkRule;
 import io.quorumlb.net.InterfacePrefix;
+import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.ovsdb.DatabaseChange;
 import io.quorumlb.ovs.ovsdb.SwitchLayout;
 import java.io.IOException;
@@ -43,6 +45,12 @@ final class UndoTasks {
                     device::remove));
         }
         tasks.add(new SetupTask("the ingress guard is removed", () -> !IngressGuard.isLoaded(), IngressGuard::remove));
+        if (settings.datapathType() == DatapathType.SYSTEM) {
+            tasks.add(new SetupTask(
+                    "the slot function's nftables table is removed",
+                    () -> !SlotMarkRule.isLoaded(),
+                    SlotMarkRule::remove));
+        }
         ZoneTimeouts.undo(settings).ifPresent(tasks::add);
         SwitchLayout layout = configuration.layout();
         if (layout.bridge()

@@ -38,7 +38,11 @@ final class ConfigurationWizard {
     private final Optional<BufferedReader> terminal;
 
     ConfigurationWizard(Environment environment) {
-        this.host = environment.host().get();
+        this(environment, environment.host().get());
+    }
+
+    ConfigurationWizard(Environment environment, HostFacts host) {
+        this.host = host;
         this.out = environment.out();
         this.terminal = environment.terminal();
     }

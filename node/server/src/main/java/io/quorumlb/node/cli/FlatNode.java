@@ -66,7 +66,8 @@ record FlatNode(Environment environment, Path file, NodeConfiguration configurat
                         segment.name(),
                         link.name(),
                         routers,
-                        access));
+                        access,
+                        environment.host().get().joining(offer).kernelDatapath()));
         Optional<String> obstacle = environment.control().obstacle(new SharedLink(segment.name(), link.name()));
         if (obstacle.isPresent()) {
             throw new IOException("nothing was changed: " + obstacle.get());

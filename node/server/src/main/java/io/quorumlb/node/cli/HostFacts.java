@@ -1,10 +1,13 @@
 package io.quorumlb.node.cli;
 
+import io.quorumlb.linux.KernelDatapath;
 import io.quorumlb.linux.Route;
 import io.quorumlb.linux.Routes;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.proto.v1.JoinOffer;
+import io.quorumlb.proto.v1.SlotFunction;
 import java.io.IOException;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
@@ -25,8 +28,13 @@ import java.util.TreeMap;
  * @param hostName the first label of the host name, in lower case; may be empty
  * @param interfaces addresses by interface, without loopback and link-local addresses
  * @param routes the kernel's routes; empty if they cannot be read
+ * @param kernelDatapath whether the node can use the Open vSwitch kernel module
  */
-record HostFacts(String hostName, SortedMap<String, List<InterfacePrefix>> interfaces, List<Route> routes) {
+record HostFacts(
+        String hostName,
+        SortedMap<String, List<InterfacePrefix>> interfaces,
+        List<Route> routes,
+        boolean kernelDatapath) {
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
     HostFacts {
@@ -44,7 +52,24 @@ record HostFacts(String hostName, SortedMap<String, List<InterfacePrefix>> inter
         } catch (SocketException _) {
             // The operator has to name the interfaces then.
         }
-        return new HostFacts(readHostName(), interfaces, readRoutes());
+        return new HostFacts(readHostName(), interfaces, readRoutes(), KernelDatapath.isAvailable());
+    }
+
+    /**
+     * Returns the properties for a node of the offer's cluster, whose slot function can dictate the datapath.
+     *
+     * @throws IOException if this host cannot compute that function
+     */
+    HostFacts joining(JoinOffer offer) throws IOException {
+        if (offer.getSlotFunction() == SlotFunction.SLOT_FUNCTION_PACKET_MARK && !kernelDatapath) {
+            throw new IOException(
+                    "nothing was changed: the cluster's slot function packet-mark needs the kernel datapath, but this host has no openvswitch module; install it and repeat this command, or run 'lbctl cluster slot-function multipath' and 'lbctl node add' again");
+        }
+        // The offer of an older lbctl names no function.
+        boolean allowed = offer.getBootstrap()
+                || offer.getSlotFunction() == SlotFunction.SLOT_FUNCTION_MULTIPATH
+                || offer.getSlotFunction() == SlotFunction.SLOT_FUNCTION_PACKET_MARK;
+        return new HostFacts(hostName, interfaces, routes, kernelDatapath && allowed);
     }
 
     private static boolean isLoopback(NetworkInterface candidate) {

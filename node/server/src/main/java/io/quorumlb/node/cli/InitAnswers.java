@@ -143,6 +143,7 @@ final class InitAnswers {
 
     /** Returns the configuration file. All values must be set. */
     ConfigurationTemplate file() {
-        return new ConfigurationTemplate(self.orElseThrow(), cluster, nodes, links, nextHops, access);
+        return new ConfigurationTemplate(
+                self.orElseThrow(), cluster, nodes, links, nextHops, access, host.kernelDatapath());
     }
 }

@@ -114,7 +114,8 @@ final class JoinCommand implements NodeCommand {
         given.putIfAbsent(InitFlag.CLUSTER, List.of(offer.getClusterId()));
         given.putIfAbsent(InitFlag.NODES, List.of(nodes));
         given.putIfAbsent(InitFlag.ACCESS, List.of(access.directory().toString()));
-        var wizard = new ConfigurationWizard(environment);
+        var wizard =
+                new ConfigurationWizard(environment, environment.host().get().joining(offer));
         ConfigurationWizard.PendingFile pending = wizard.prepare(file, given);
         NodeConfiguration configuration = pending.configuration();
         prepareLog(environment, configuration);

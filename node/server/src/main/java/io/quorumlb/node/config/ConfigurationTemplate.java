@@ -7,6 +7,7 @@ import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.ovs.flow.DatapathType;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,6 +26,7 @@ import java.util.stream.Collectors;
  * @param links the networks by name, including {@code uplink}
  * @param nextHops the routers towards clients; may be empty if the link is shared
  * @param access the directory of the node's certificate
+ * @param kernelDatapath whether to select the kernel datapath instead of the default
  */
 public record ConfigurationTemplate(
         NodeId self,
@@ -32,7 +34,8 @@ public record ConfigurationTemplate(
         SortedMap<NodeId, Ipv4Address> nodes,
         SortedMap<String, Link> links,
         SortedMap<IpFamily, IpAddress> nextHops,
-        Path access) {
+        Path access,
+        boolean kernelDatapath) {
     private static final int COMMENT_COLUMN = 52;
     private static final String DEFAULT_ACCESS = "/etc/quorumlb/access";
 
@@ -67,9 +70,10 @@ public record ConfigurationTemplate(
             String linkName,
             String interfaceName,
             SortedMap<IpFamily, IpAddress> nextHops,
-            Path access) {
+            Path access,
+            boolean kernelDatapath) {
         SortedMap<String, Link> links = new TreeMap<>(Map.of(linkName, new Link(interfaceName, new TreeSet<>())));
-        return new ConfigurationTemplate(self, cluster, nodes, links, nextHops, access);
+        return new ConfigurationTemplate(self, cluster, nodes, links, nextHops, access, kernelDatapath);
     }
 
     /** Returns true if one shared link is the node's only network. */
@@ -112,6 +116,9 @@ public record ConfigurationTemplate(
         values.put(ConfigurationField.CLUSTER_ID, cluster);
         // Written out, because a file without the field keeps the zones that earlier releases used.
         values.put(ConfigurationField.CONNTRACK_ZONES, ConfigurationField.CONNTRACK_ZONES.example());
+        if (kernelDatapath) {
+            values.put(ConfigurationField.DATAPATH_TYPE, DatapathType.SYSTEM.ovsName());
+        }
         nextHops.forEach((family, router) -> {
             boolean ipv4 = family == IpFamily.IPV4;
             values.put(

@@ -191,6 +191,7 @@ public final class Diagnosis {
         SortedMap<String, SortedSet<NodeId>> switches = new TreeMap<>();
         SortedMap<String, SortedSet<NodeId>> tables = new TreeMap<>();
         SortedMap<String, SortedSet<NodeId>> datapaths = new TreeMap<>();
+        SortedMap<String, SortedSet<NodeId>> marks = new TreeMap<>();
         for (NodeView node : view.nodes()) {
             Optional<NodeReport> fresh =
                     node.record().filter(_ -> node.reachable()).map(NodeRecord::report);
@@ -200,7 +201,11 @@ public final class Diagnosis {
             Optional<Fingerprint> fingerprint = report.flatMap(SwitchReport::fingerprint);
             fingerprint.ifPresent(hashes -> {
                 group(tables, hashes.table().hex(), node.node());
-                group(datapaths, hashes.datapath().map(Digest::hex).orElse(""), node.node());
+                group(marks, hashes.mark().map(Digest::hex).orElse(""), node.node());
+                // The kernel's datapath hash differs on every host. StateFindings reports a cluster that uses it.
+                if (hashes.mark().isEmpty() && hashes.markError().isEmpty()) {
+                    group(datapaths, hashes.datapath().map(Digest::hex).orElse(""), node.node());
+                }
             });
         }
         addIfMixed(
@@ -210,6 +215,7 @@ public final class Diagnosis {
         addIfMixed(FindingCode.MIXED_SWITCHES, "nodes run different Open vSwitch versions", switches);
         addIfMixed(FindingCode.MIXED_SLOTS, "the nodes' switches have different flow table hash fingerprints", tables);
         addIfMixed(FindingCode.MIXED_SLOTS, "the nodes' switches have different datapath hash fingerprints", datapaths);
+        addIfMixed(FindingCode.MIXED_SLOTS, "the nodes' kernels have different packet mark fingerprints", marks);
     }
 
     /** Reports the next step of a migration to peer TLS. A cluster that has not started one gets no finding. */

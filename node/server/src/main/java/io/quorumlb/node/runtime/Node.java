@@ -15,6 +15,7 @@ import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.linux.KernelDatapath;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.node.access.ClientAccess;
 import io.quorumlb.node.announce.Announcer;
 import io.quorumlb.node.announce.BirdAnnouncer;
@@ -47,9 +48,11 @@ import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.BridgeTypes;
 import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.Datapath;
+import io.quorumlb.ovs.install.KernelSlotMarks;
 import io.quorumlb.ovs.install.OvsBridge;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.install.PacketTracer;
+import io.quorumlb.ovs.install.SlotMarks;
 import io.quorumlb.ovs.neighbour.NeighbourResolver;
 import io.quorumlb.ovs.neighbour.Neighbours;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
@@ -174,6 +177,7 @@ public final class Node {
                         peers::channelCredentials,
                         controller.peerStatistics(),
                         BootTime::nanos);
+                var marks = slotMarks();
                 var datapath = new OvsDatapath(
                                 bridge,
                                 new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
@@ -183,7 +187,8 @@ public final class Node {
                                     controller.deliver(new NodeEvent.SwitchLost(reason));
                                 }),
                                 () -> controller.state().intent())
-                        .beforeInstall(reconciler::updateZoneTimeouts);
+                        .beforeInstall(reconciler::updateZoneTimeouts)
+                        .markedBy(marks);
                 var _ = DatabaseClient.open(
                         configuration.ovs().rundir().resolve("db.sock"),
                         configuration.ovs().bridge(),
@@ -285,6 +290,20 @@ public final class Node {
                 service.onStep(controller.now(), controller.state());
             });
         }
+    }
+
+    private SlotMarks slotMarks() {
+        if (configuration.dataplane().datapathType() != DatapathType.SYSTEM) {
+            return SlotMarks.NONE;
+        }
+        return new KernelSlotMarks(
+                Stream.concat(
+                                settings.attachments().stream().map(Attachment::interfaceName),
+                                Stream.of(ProbeNetwork.INTERFACE))
+                        .toList(),
+                new KernelSlotMarks.Observer(
+                        difference -> controller.deliver(new NodeEvent.SlotRuleRepaired(difference)),
+                        reason -> controller.deliver(new NodeEvent.SlotRuleFailed(reason))));
     }
 
     private PeerAccess peers(ClientAccess access) throws IOException {

@@ -225,6 +225,8 @@ public final class ReportCodec {
                 .setTable(known.table().hex())
                 .setDatapath(known.datapath().map(Digest::hex).orElse(""))
                 .setTrouble(known.datapathError())
+                .setPacketMark(known.mark().map(Digest::hex).orElse(""))
+                .setPacketMarkError(known.markError())
                 .build();
     }
 
@@ -232,7 +234,9 @@ public final class ReportCodec {
         return new Fingerprint(
                 WireField.parse("report.datapath.fingerprint.table", message.getTable(), Digest::new),
                 WireField.digest("report.datapath.fingerprint.datapath", message.getDatapath()),
-                message.getTrouble());
+                message.getTrouble(),
+                WireField.digest("report.datapath.fingerprint.packet_mark", message.getPacketMark()),
+                message.getPacketMarkError());
     }
 
     private static SwitchReport fromWire(io.quorumlb.proto.v1.SwitchReport message) {

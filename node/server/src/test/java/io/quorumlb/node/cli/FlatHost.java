@@ -72,6 +72,9 @@ final class FlatHost implements HostControl, AutoCloseable {
     /** The ports that this host's firewall drops. */
     final List<Integer> blocked = new ArrayList<>();
 
+    /** Whether this host has the openvswitch module. */
+    boolean kernelDatapath;
+
     /** The reason why the interface cannot be shared. */
     Optional<String> obstacle = Optional.empty();
 
@@ -113,7 +116,8 @@ final class FlatHost implements HostControl, AutoCloseable {
                         route("10.0.0.0/8", "192.0.2.2", 0),
                         route("0.0.0.0/0", "192.0.2.3", 200),
                         route("0.0.0.0/0", "192.0.2.1", 100),
-                        route("::/0", "fe80::1", 1024)));
+                        route("::/0", "fe80::1", 1024)),
+                kernelDatapath);
         var output = new ByteArrayOutputStream();
         var print = new PrintStream(output, true, StandardCharsets.UTF_8);
         int status = Main.run(

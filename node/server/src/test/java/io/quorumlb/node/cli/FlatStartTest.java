@@ -17,6 +17,7 @@ import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.runtime.InitialSegment;
 import io.quorumlb.node.runtime.LogDirectory;
+import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.proto.v1.ClusterNode;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.NodeReport;
@@ -362,5 +363,17 @@ class FlatStartTest {
         String message = String.valueOf(assertThrows(IOException.class, () -> wait.check(status.build()))
                 .getMessage());
         assertTrue(message.contains(reason), message);
+    }
+
+    @Test
+    void hostsWithTheModuleGetTheKernelDatapath() throws Exception {
+        first.kernelDatapath = true;
+        expect(second, init(INIT), 0, "Node n2 is running");
+        assertEquals(
+                DatapathType.SYSTEM,
+                ConfigurationFile.load(first.path("node.yaml")).dataplane().datapathType());
+        assertEquals(
+                DatapathType.NETDEV,
+                ConfigurationFile.load(second.path("node.yaml")).dataplane().datapathType());
     }
 }

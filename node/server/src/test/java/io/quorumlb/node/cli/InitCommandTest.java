@@ -14,6 +14,9 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.peer.PeerSettings;
+import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.proto.v1.JoinOffer;
+import io.quorumlb.proto.v1.SlotFunction;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -48,10 +51,8 @@ class InitCommandTest {
                     new Route(
                             "eno1", InterfacePrefix.parse("0.0.0.0/0"), Optional.of(IpAddress.parse("172.30.0.1")), 0),
                     new Route(
-                            "eno2",
-                            InterfacePrefix.parse("10.0.0.0/8"),
-                            Optional.of(IpAddress.parse("192.0.2.1")),
-                            0)));
+                            "eno2", InterfacePrefix.parse("10.0.0.0/8"), Optional.of(IpAddress.parse("192.0.2.1")), 0)),
+            false);
 
     @TempDir
     private Path directory;
@@ -199,5 +200,25 @@ class InitCommandTest {
     void endOfInputWritesNothing() {
         assertThrows(IOException.class, () -> run(N1, Optional.of("n1\n"), List.of()));
         assertFalse(Files.exists(file()));
+    }
+
+    @Test
+    void selectsTheKernelDatapathUnlessTheSlotFunctionExcludesIt() throws Exception {
+        var withModule = new HostFacts(N1.hostName(), N1.interfaces(), N1.routes(), true);
+        run(withModule, Optional.empty(), FLAGS);
+        assertEquals(
+                DatapathType.SYSTEM, ConfigurationFile.load(file()).dataplane().datapathType());
+
+        JoinOffer byHash = JoinOffer.newBuilder()
+                .setSlotFunction(SlotFunction.SLOT_FUNCTION_DP_HASH)
+                .build();
+        JoinOffer byMark = JoinOffer.newBuilder()
+                .setSlotFunction(SlotFunction.SLOT_FUNCTION_PACKET_MARK)
+                .build();
+        assertFalse(withModule.joining(byHash).kernelDatapath());
+        assertTrue(withModule.joining(byMark).kernelDatapath());
+        assertTrue(assertThrows(IOException.class, () -> N1.joining(byMark))
+                .toString()
+                .contains("this host has no openvswitch module"));
     }
 }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /** Runs lbnode commands in this process and captures their output. */
 final class TestEnvironment {
-    static final HostFacts UNKNOWN_HOST = new HostFacts("", new TreeMap<>(), List.of());
+    static final HostFacts UNKNOWN_HOST = new HostFacts("", new TreeMap<>(), List.of(), false);
 
     private TestEnvironment() {}
 

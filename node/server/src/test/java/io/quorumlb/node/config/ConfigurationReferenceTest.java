@@ -97,7 +97,8 @@ class ConfigurationReferenceTest {
                         new TreeMap<>(Map.of(
                                 "uplink", link("eno2", "192.0.2.11/24"), "servers", link("eno3", "10.20.0.11/24"))),
                         new TreeMap<>(Map.of(IpFamily.IPV4, IpAddress.parse("192.0.2.1"))),
-                        Path.of("/etc/quorumlb/access"))
+                        Path.of("/etc/quorumlb/access"),
+                        false)
                 .text();
     }
 

@@ -83,7 +83,7 @@ class LinksReaderTest {
         for (var nextHops :
                 List.of(flat.uplink().nextHops(), parse(GOOD).uplink().nextHops())) {
             NodeConfiguration written = parse(ConfigurationTemplate.shared(
-                            flat.self(), "lb", flat.nodes(), "lan", "eth0", nextHops, Path.of("/etc/lb"))
+                            flat.self(), "lb", flat.nodes(), "lan", "eth0", nextHops, Path.of("/etc/lb"), false)
                     .text());
             assertEquals(new NodeConfiguration.Uplink(flat.uplink().attachment(), nextHops), written.uplink());
             assertTrue(written.announce().isEmpty());

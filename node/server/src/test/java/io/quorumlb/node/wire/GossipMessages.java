@@ -174,8 +174,10 @@ public final class GossipMessages {
         Digest table = Fingerprint.digest(List.of(random.nextInt(65_536)));
         return switch (random.nextInt(3)) {
             case 0 -> Optional.empty();
-            case 1 -> Optional.of(new Fingerprint(table, Optional.empty(), text(random)));
-            default -> Optional.of(new Fingerprint(table, Fingerprint.digest(List.of(random.nextInt(65_536)))));
+            case 1 -> Optional.of(new Fingerprint(table, Optional.empty(), text(random)).withMarkError("no nftables"));
+            default ->
+                Optional.of(new Fingerprint(table, Fingerprint.digest(List.of(random.nextInt(65_536))))
+                        .withMarks(List.of(1)));
         };
     }
 

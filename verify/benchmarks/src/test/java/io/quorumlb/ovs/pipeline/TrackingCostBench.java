@@ -76,7 +76,7 @@ public final class TrackingCostBench {
     private void report() throws DatapathException {
         System.out.println(
                 "| Slot function | Flows | Carrying switch, µs per connection | Each other switch, µs |\n|---|---|---|---|");
-        for (SlotFunction function : SlotFunction.values()) {
+        for (SlotFunction function : List.of(SlotFunction.MULTIPATH, SlotFunction.DP_HASH)) {
             for (Variant variant : Variant.values()) {
                 List<long[]> rounds = new ArrayList<>();
                 for (int round = 0; round < ROUNDS; round++) {

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.install;
 
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.SlotFunction;
@@ -59,16 +60,18 @@ public final class HashFingerprint {
             return;
         }
         if (!step.fingerprint.known().equals(Optional.of(fingerprint))) {
+            String reason = fingerprint.markError().isEmpty() ? fingerprint.datapathError() : fingerprint.markError();
             step.logEvent(
                     Severity.INFO,
                     "fingerprint-taken",
-                    "hash fingerprint taken table=%s datapath=%s%s",
+                    "hash fingerprint taken table=%s datapath=%s mark=%s%s",
                     fingerprint.table(),
                     fingerprint.datapath().map(Digest::toString).orElse("none"),
-                    fingerprint.datapathError().isEmpty() ? "" : " reason=\"" + fingerprint.datapathError() + "\"");
+                    fingerprint.mark().map(Digest::toString).orElse("none"),
+                    reason.isEmpty() ? "" : " reason=\"" + reason + "\"");
             step.dirty = true;
         }
-        boolean harmless = fingerprint.datapath().isEmpty()
+        boolean harmless = !fingerprint.isComplete()
                 && fingerprint.supports(step.log.cluster().slotFunction());
         step.fingerprint = step.fingerprint.taken(fingerprint, step.now, step.now.plus(harmless ? SLOW_RETRY : RETRY));
     }
@@ -83,6 +86,25 @@ public final class HashFingerprint {
             step.dirty = true;
         }
         step.fingerprint = step.fingerprint.failed(reason, step.now.plus(RETRY));
+    }
+
+    public static void onRuleRepaired(StepContext step, String difference) {
+        step.logEvent(
+                Severity.WARNING,
+                "slot-rule-repaired",
+                "restored the nftables rule of the slot function reason=\"%s\"",
+                difference);
+    }
+
+    /** Withdraws the fingerprint of the marks, so the node leaves service until a later measurement succeeds. */
+    public static void onRuleFailed(StepContext step, String reason) {
+        step.logEvent(
+                Severity.WARNING,
+                "slot-rule-failed",
+                "cannot restore the nftables rule of the slot function reason=\"%s\"",
+                reason);
+        step.fingerprint = step.fingerprint.withoutMarks(reason, step.now.plus(RETRY));
+        step.dirty = true;
     }
 
     public static void tick(StepContext step) {
@@ -146,7 +168,11 @@ public final class HashFingerprint {
             if (!own.supports(function)) {
                 return Optional.of(
                         "fingerprint-differs: this switch does not support the committed slot function %s: %s"
-                                .formatted(function, own.datapathError()));
+                                .formatted(function, own.error(function)));
+            }
+            if (!own.supports(SlotFunction.PACKET_MARK) && handsOverFromMarks(state.cluster())) {
+                return Optional.of(
+                        "fingerprint-differs: older connections still use slot function PACKET_MARK, which this switch does not support; the node serves once their handover has ended");
             }
             return majority(state, function)
                     .filter(majorityValue -> !majorityValue.agrees(own, function))
@@ -154,6 +180,11 @@ public final class HashFingerprint {
                             "fingerprint-differs: slot function %s has fingerprint %s on this node and %s on the majority"
                                     .formatted(function, digest(own, function), digest(majorityValue, function)));
         });
+    }
+
+    private static boolean handsOverFromMarks(ClusterState cluster) {
+        return cluster.handovers().listeners().values().stream()
+                .anyMatch(change -> change.uses(SlotFunction.PACKET_MARK));
     }
 
     private static Digest digest(Fingerprint fingerprint, SlotFunction function) {
@@ -210,7 +241,7 @@ public final class HashFingerprint {
             }
             if (!fingerprints.containsKey(node)) {
                 return Optional.of("node %s has not verified slot function %s%s"
-                        .formatted(node, function, errorSuffix(state, node)));
+                        .formatted(node, function, errorSuffix(state, node, function)));
             }
         }
         Fingerprint first = fingerprints.firstEntry().getValue();
@@ -226,9 +257,9 @@ public final class HashFingerprint {
                                 fingerprints.firstKey()));
     }
 
-    private static String errorSuffix(NodeState state, NodeId node) {
+    private static String errorSuffix(NodeState state, NodeId node, SlotFunction function) {
         return known(state, node)
-                .map(Fingerprint::datapathError)
+                .map(fingerprint -> fingerprint.error(function))
                 .filter(text -> !text.isEmpty())
                 .map(text -> ": " + text)
                 .orElse("");

@@ -10,13 +10,17 @@ import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Selects the cheapest slot function, on the leader, once every node has verified it and if the cluster has never
  * forwarded traffic. A later change tracks every connection and is left to an operator.
  */
 public final class SlotFunctionChoice {
-    private static final SlotFunction BEST = SlotFunction.DP_HASH;
+    /** Best first. A single node on the kernel datapath verifies both. */
+    private static final List<SlotFunction> CANDIDATES = List.of(SlotFunction.PACKET_MARK, SlotFunction.DP_HASH);
+
+    private static final int PACKET_MARK_LEVEL = 2;
 
     /** A proposal that is not applied within this time is repeated. */
     private static final Duration RETRY = Duration.ofMillis(500);
@@ -34,14 +38,18 @@ public final class SlotFunctionChoice {
                 || !isUndecided(step.log.cluster())) {
             return;
         }
-        if (HashFingerprint.changeBlocker(step.state(), BEST, step.now).isEmpty()) {
+        // Nodes that have verified the packet mark are about to raise the level.
+        Optional<SlotFunction> best = bestVerified(step)
+                .filter(function -> function != SlotFunction.PACKET_MARK
+                        || step.log.cluster().featureLevel() >= PACKET_MARK_LEVEL);
+        if (best.isPresent()) {
             step.leaderTasks = step.leaderTasks.withNextClusterSettingsCheck(step.now.plus(RETRY));
             step.logEvent(
                     Severity.INFO,
                     "slot-function-proposed",
                     "no traffic is forwarded yet and all nodes verified the cheaper slot function; proposing it function=%s",
-                    BEST);
-            step.emit(new NodeEffect.Propose(new Command.SetSlotFunction(BEST)));
+                    best.get());
+            step.emit(new NodeEffect.Propose(new Command.SetSlotFunction(best.get())));
         }
     }
 
@@ -51,8 +59,14 @@ public final class SlotFunctionChoice {
                 && isUndecided(step.log.cluster())
                 && !FeatureLevelUpgrade.hasLevelZeroNode(step.state(), step.now)
                 && (!HashFingerprint.allKnown(step.state())
-                        || HashFingerprint.changeBlocker(step.state(), BEST, step.now)
-                                .isEmpty());
+                        || bestVerified(step).isPresent());
+    }
+
+    private static Optional<SlotFunction> bestVerified(StepContext step) {
+        return CANDIDATES.stream()
+                .filter(function -> HashFingerprint.changeBlocker(step.state(), function, step.now)
+                        .isEmpty())
+                .findFirst();
     }
 
     private static boolean isUndecided(ClusterState cluster) {

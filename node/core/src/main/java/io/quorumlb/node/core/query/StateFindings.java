@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.query;
 
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.node.core.install.state.RepairState;
 import io.quorumlb.node.core.leader.LeaderStepDown;
@@ -11,6 +12,7 @@ import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.RepairCounts;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.SwitchDatabase;
 import io.quorumlb.ovs.pipeline.DropCause;
 import io.quorumlb.ovs.pipeline.FlowCounterKey;
@@ -50,6 +52,7 @@ public final class StateFindings {
         findings.checkRepairs(now);
         findings.checkSourcePorts(now);
         findings.checkRefusedClients(now);
+        findings.checkSlotFunction(now);
         state.datapath().setup().database().ifPresent(findings::checkDatabase);
         findings.checkBgpSessions();
         LeaderStepDown.gossipQuorumLoss(state, now)
@@ -107,6 +110,26 @@ public final class StateFindings {
                 .find(drop.memberId())
                 .map(member -> "no source port is free for member %s at %s".formatted(member.name(), member.key()))
                 .orElse("no source port is free for a deleted member");
+    }
+
+    private void checkSlotFunction(MonotonicTime now) {
+        if (state.cluster().slotFunction() == SlotFunction.DP_HASH
+                && state.settings().datapath() == DatapathType.SYSTEM
+                && state.settings().nodes().size() > 1) {
+            add(
+                    FindingCode.MIXED_SLOTS,
+                    "slot function DP_HASH differs on every kernel datapath; choose another with 'lbctl cluster slot-function'");
+        }
+        state.counters().droppedAt().forEach((drop, at) -> {
+            if (drop.cause() == DropCause.NO_MARK && now.since(at).compareTo(RECENT_CLIENTS) <= 0) {
+                add(
+                        FindingCode.SLOT_RULE,
+                        "the switch dropped %d packets without a slot mark, the last %d s ago"
+                                .formatted(
+                                        state.counters().rated(drop).total().packets(),
+                                        now.since(at).toSeconds()));
+            }
+        });
     }
 
     private void checkRefusedClients(MonotonicTime now) {

@@ -99,6 +99,12 @@ public sealed interface NodeEvent {
     /** The fingerprint with this number could not be taken. */
     record FingerprintFailed(long number, String reason) implements NodeEvent {}
 
+    /** The nftables rule of the slot function had this difference, and was restored. */
+    record SlotRuleRepaired(String difference) implements NodeEvent {}
+
+    /** The nftables rule of the slot function cannot be restored. */
+    record SlotRuleFailed(String reason) implements NodeEvent {}
+
     /** The digest of the committed state was computed. */
     record StateDigestComputed(CommittedDigest digest) implements NodeEvent {}
 

@@ -49,13 +49,23 @@ public record FingerprintState(
                 .build();
     }
 
-    /** Records a result. One without the datapath hash is measured again, because a busy host can cause that. */
+    /** Records a result. An incomplete one is measured again, because a busy host can cause that. */
     public FingerprintState taken(Fingerprint fingerprint, MonotonicTime now, MonotonicTime next) {
         return with().known(Optional.of(fingerprint))
                 .knownSince(knownSince.or(() -> Optional.of(now)))
                 .inFlight(false)
                 .tryAt(next)
-                .needed(fingerprint.datapath().isEmpty())
+                .needed(!fingerprint.isComplete())
+                .build();
+    }
+
+    /** Records that packets are not marked. A measurement in flight may be older, so its result is ignored. */
+    public FingerprintState withoutMarks(String reason, MonotonicTime next) {
+        return invalidated()
+                .with()
+                .known(known.map(fingerprint -> fingerprint.withMarkError(reason)))
+                .number(number + 1)
+                .tryAt(next)
                 .build();
     }
 

@@ -97,8 +97,14 @@ public enum FindingCode {
             Severity.ERROR,
             "The switch does not support the committed slot function, its hash fingerprint differs from"
                     + " the majority's, or the fingerprint could not be taken.",
-            "Install the same Open vSwitch version as on the other nodes, or choose another function with"
+            "Use the same Open vSwitch version and datapath as the other nodes, or choose another function with"
                     + " 'lbctl cluster slot-function'."),
+    SLOT_RULE(
+            "slot-rule",
+            Severity.WARNING,
+            "In the last ten minutes, packets reached the switch without the mark from which it takes their slot.",
+            "Look for event=slot-rule-repaired in the node's log. Make the firewall replace only its own tables"
+                    + " instead of running 'flush ruleset'."),
     STATE_DIFFERS(
             "state-differs",
             Severity.ERROR,
