@@ -10,7 +10,6 @@ import io.quorumlb.net.SlotMark;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
-import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.hash.Tuple;
@@ -85,20 +84,15 @@ public final class KernelSlotMarks implements SlotMarks {
     /** A missing flow does not end the marking, because the core is about to repair it. */
     @Override
     public synchronized void onFlowDump(SwitchSnapshot snapshot) {
-        onPorts(snapshot.ports().values());
+        names.clear();
+        snapshot.ports().forEach((name, port) -> names.put(port.number(), name));
         boolean changed = mark(names.keySet().stream()
-                .filter(port -> snapshot.own().containsKey(SlotMarkFlows.unmarked(port)))
+                .filter(port -> snapshot.own().get(SlotMarkFlows.unmarked(port)) != null)
                 .toList());
         if (changed || !dumped) {
             dumped = true;
             var _ = reconcile();
         }
-    }
-
-    @Override
-    public synchronized void onPorts(Collection<SwitchPort> ports) {
-        names.clear();
-        ports.forEach(port -> names.put(port.number(), port.name()));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.quorumlb.linux.KernelConntrack;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.ConntrackZones;
+import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
@@ -190,7 +191,9 @@ public final class OvsDatapath implements Datapath {
                         DatapathException.Outcome.UNREACHABLE,
                         "bridge " + bridge.name() + ": reconnected; a full flow dump is required first");
             }
-            return snapshot(open.read(PoolCookieFilters.of(pools)), open.readMeters(), FlowMap.empty());
+            SwitchSnapshot dump = snapshot(open.read(PoolCookieFilters.of(pools)), open.readMeters(), FlowMap.empty());
+            marks.onFlowDump(dump);
+            return dump;
         } catch (OpenFlowException failed) {
             throw failure("read", failed);
         } finally {
@@ -216,7 +219,6 @@ public final class OvsDatapath implements Datapath {
         for (PortDescription port : description.ports()) {
             ports.put(port.name(), new SwitchPort(port.number(), port.name(), port.mac()));
         }
-        marks.onPorts(ports.values());
         var groups = new TreeMap<Integer, Group>();
         for (Group group : description.groups()) {
             if (owner.ownsGroup(group.id())) {
@@ -426,7 +428,12 @@ public final class OvsDatapath implements Datapath {
      * @throws DatapathException if the switch could not be queried
      */
     public Fingerprint fingerprint(MacAddress source, MacAddress destination, int count) throws DatapathException {
-        return marks.measure(new SlotProbe(bridge, source, destination).fingerprint(count), Corpus.tuples(count));
+        Fingerprint found =
+                marks.measure(new SlotProbe(bridge, source, destination).fingerprint(count), Corpus.tuples(count));
+        // An operator who manages the bridge can give it another datapath than the configured one.
+        return found.mark().isPresent() && !BridgeTypes.read(bridge).datapath().equals(DatapathType.SYSTEM.ovsName())
+                ? found.withMarkError("bridge %s does not use the kernel datapath".formatted(bridge.name()))
+                : found;
     }
 
     @Override

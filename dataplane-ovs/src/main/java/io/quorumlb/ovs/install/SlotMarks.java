@@ -1,22 +1,17 @@
 package io.quorumlb.ovs.install;
 
 import io.quorumlb.ovs.flow.FlowDelta;
-import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.hash.Tuple;
-import java.util.Collection;
 import java.util.List;
 
 /** Provides the packet marks that a switch's flows read. The defaults suit the userspace datapath, which has none. */
 public interface SlotMarks extends AutoCloseable {
     SlotMarks NONE = new SlotMarks() {};
 
-    /** Called with each complete flow dump. */
+    /** Called with each flow dump. All but the first may be limited to some pools. */
     default void onFlowDump(SwitchSnapshot snapshot) {}
-
-    /** Called with the switch's ports after each dump, also of only some pools. */
-    default void onPorts(Collection<SwitchPort> ports) {}
 
     /**
      * Begins to mark the packets that the delta's flows expect to be marked.

@@ -71,6 +71,13 @@ public record RetainedFlows(SortedSet<Integer> pools, List<ServedListener> liste
                 choices.put(flow.key(), flow);
             }
         }
+        if (retained.keySet().stream()
+                .anyMatch(key -> key.match().term(Field.PKT_MARK).isPresent())) {
+            // These flows keep the nftables rule in place.
+            installed.stream()
+                    .filter(flow -> SlotMarkFlows.portOf(flow.key()).isPresent())
+                    .forEach(flow -> retained.put(flow.key(), flow));
+        }
         List<Flow> merged = new ArrayList<>();
         for (Flow flow : desired) {
             Flow found = choices.get(flow.key());

@@ -103,7 +103,7 @@ public class SlotMarkPacketsTest {
 
     @ParameterizedTest
     @CsvSource({"DIRECT, FIVE_TUPLE", "DIRECT, SOURCE_ADDRESS", "NAT, FIVE_TUPLE", "SOURCE_NAT, FIVE_TUPLE"})
-    void megaflowsNameNoClient(Forwarding mode, HashFields hash) throws DatapathException {
+    void megaflowOfAFirstPacketNamesNoClient(Forwarding mode, HashFields hash) throws DatapathException {
         install(1, SlotFunction.PACKET_MARK, listeners(VIP, hash), pool(mode, IpFamily.IPV4));
         PrivateSwitch ovs = network.node(1).ovs();
         ovs.appctl("revalidator/purge");

@@ -1,7 +1,6 @@
 package io.quorumlb.ovs.testbed;
 
 import io.quorumlb.ovs.flow.FlowDelta;
-import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.hash.Tuple;
@@ -9,7 +8,6 @@ import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.KernelSlotMarks;
 import io.quorumlb.ovs.install.SlotMarks;
 import io.quorumlb.testing.Namespace;
-import java.util.Collection;
 import java.util.List;
 
 /** Runs {@link KernelSlotMarks} in a network namespace, which its audit thread inherits. */
@@ -40,11 +38,6 @@ public final class NamespaceMarks implements SlotMarks {
     @Override
     public void onFlowDump(SwitchSnapshot snapshot) {
         inside(() -> marks.onFlowDump(snapshot));
-    }
-
-    @Override
-    public void onPorts(Collection<SwitchPort> ports) {
-        marks.onPorts(ports);
     }
 
     @Override
