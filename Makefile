@@ -12,7 +12,7 @@ comma := ,
 space := $() $()
 selection = $(if $(TESTS),-Dtest='$(subst $(space),$(comma),$(TESTS))' -Dit.test='$(subst $(space),$(comma),$(TESTS))')
 BENCH := verify/benchmarks
-.PHONY: help build dev package test-package install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-dataplane bench-connections bench-api bench-node bench-vip chaos soak storms
+.PHONY: help build dev package test-package install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-api bench-node bench-vip chaos soak storms
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -85,7 +85,10 @@ bench-maglev: ## measure slot table builds (about 25 minutes)
 bench-install: ## measure flow installs and switch restarts beside ovs-ofctl (as root, three minutes)
 	@$(BENCH)/bench-install
 
-bench-dataplane: ## measure the data plane beside nginx, HAProxy, nftables and OVN (as root, about 15 minutes)
+bench-kernel: ## count the kernel datapath's instructions per packet beside IPVS, nftables and OVN-style flows (as root, five minutes)
+	@$(BENCH)/bench-kernel
+
+bench-dataplane: ## measure the userspace datapath beside nginx, HAProxy, nftables and OVN (as root, about 15 minutes)
 	@$(BENCH)/bench-dataplane
 
 bench-connections: ## count the connections that changes and node events break, beside other load balancers (as root, about 20 minutes)

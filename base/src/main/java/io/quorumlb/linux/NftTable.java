@@ -31,18 +31,23 @@ record NftTable(String name) {
      * @param operation names the request in an error
      */
     void load(List<NftChain> chains, String operation) throws LinuxException {
+        replacement(chains).executeNetfilter(operation);
+    }
+
+    /** Returns the transaction that {@link #load} sends. */
+    NetlinkBatch replacement(List<NftChain> chains) {
         NetlinkBatch batch = message(beginByDeleting(), NFT_MSG_NEWTABLE, CREATE);
         for (NftChain chain : chains) {
             chain.write(message(batch, NFT_MSG_NEWCHAIN, CREATE));
             chain.rules()
                     .forEach(rule -> chain.writeRule(message(batch, NFT_MSG_NEWRULE, CREATE | NLM_F_APPEND), rule));
         }
-        commit(batch, operation);
+        return end(batch);
     }
 
     /** Removes the table if it exists. */
     void remove() throws LinuxException {
-        commit(beginByDeleting(), "removing nftables table " + name);
+        end(beginByDeleting()).executeNetfilter("removing nftables table " + name);
     }
 
     /** Returns whether the table exists; false on a kernel without nftables. */
@@ -98,10 +103,8 @@ record NftTable(String name) {
         return message(message(batch, NFT_MSG_NEWTABLE, CREATE), NFT_MSG_DELTABLE, NetlinkBatch.NLM_F_ACK);
     }
 
-    private static void commit(NetlinkBatch batch, String operation) throws LinuxException {
-        batch.message(NFNL_MSG_BATCH_END, 0)
-                .bytes(0, 0, 0, NFNL_SUBSYS_NFTABLES)
-                .executeNetfilter(operation);
+    private static NetlinkBatch end(NetlinkBatch batch) {
+        return batch.message(NFNL_MSG_BATCH_END, 0).bytes(0, 0, 0, NFNL_SUBSYS_NFTABLES);
     }
 
     private NetlinkBatch message(NetlinkBatch batch, int type, int flags) {

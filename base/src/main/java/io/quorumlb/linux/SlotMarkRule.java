@@ -55,7 +55,7 @@ public record SlotMarkRule(SortedSet<String> ports, SortedSet<String> hostInterf
         }
     }
 
-    private List<NftChain> chains() throws LinuxException {
+    List<NftChain> chains() throws LinuxException {
         List<NftExpression> clear = List.of(
                 NftExpression.loadMeta(NftExpression.META_MARK, MARK_REGISTER),
                 NftExpression.and(MARK_REGISTER, SlotMark.MARKER),

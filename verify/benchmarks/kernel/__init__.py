@@ -1,0 +1,1 @@
+"""The part of bench-kernel that runs in the emulated machine."""

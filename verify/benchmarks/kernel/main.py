@@ -1,0 +1,106 @@
+"""Counts instructions per packet, megaflows and lost SYNs in an emulated machine, and prints Markdown tables."""
+
+import argparse
+import gc
+import platform
+import sys
+import time
+
+from kernel import measure
+from kernel.forwarders import FORWARDERS, Forwarder, Mode
+from kernel.measure import Row
+from kernel.network import through_forwarder
+from kernel.system import BenchError, check_clock, run
+from kernel.traffic import Traffic
+
+TITLES = {
+    "cost": "Instructions",
+    "profile": "Instructions per request by kernel function",
+    "megaflows": f"Megaflows after the SYNs of {len(measure.SLOT_SYNS):,} connections",
+    "burst": f"SYNs lost of {len(measure.COLD_BURST):,}",
+}
+
+
+def default_measurements(forwarder: Forwarder) -> list[str]:
+    """Upcalls are slow to emulate, so only packet_mark is put under load in every mode."""
+    return ["cost", "megaflows", "burst"] if forwarder.mode == Mode.NAT or forwarder.kind == "packet_mark" else ["cost"]
+
+
+def measure_forwarder(forwarder: Forwarder, selected: list[str], generator: float) -> dict[str, Row]:
+    # multipath shares no slot's megaflow between connections, so neither a warm-up nor the TTL matters.
+    shares_megaflows = forwarder.kind != "multipath"
+    with through_forwarder() as network, forwarder.start(forwarder.mode) as switch:
+        # Linux activates links and removes the previous namespaces in the background. The emulator skips the idle time.
+        time.sleep(2)
+        traffic = Traffic(forwarder.mode, network, switch)
+        if switch and shares_megaflows:
+            measure.warm_up(traffic)
+        rows = {}
+        if "cost" in selected:
+            rows["cost"] = measure.cost(traffic, generator)
+        if "profile" in selected:
+            rows["profile"] = measure.profile(traffic)
+        if "megaflows" in selected:
+            rows["megaflows"] = measure.megaflows(traffic, measure.TTLS if shares_megaflows else 1)
+        if "burst" in selected:
+            rows["burst"] = measure.burst(traffic)
+        return rows
+
+
+def print_table(title: str, rows: dict[str, Row], number_format: str = ",.0f") -> None:
+    columns = list(dict.fromkeys(column for row in rows.values() for column in row))
+    if columns:
+        print(f"\n| {title} | {' | '.join(columns)} |\n{'|---' * (1 + len(columns))}|")
+        for name, row in rows.items():
+            print(f"| {name} | {' | '.join(format(row[column], number_format) if column in row else '' for column in columns)} |")
+
+
+def relative_to_ipvs(costs: dict[str, Row]) -> dict[str, Row]:
+    return {name: {column: row[column] / ipvs[column] for column in ipvs}
+            for name, row in costs.items() if (ipvs := costs.get(f"{FORWARDERS[name].mode}-ipvs")) and ipvs is not row}
+
+
+def report(results: dict[str, dict[str, Row]]) -> None:
+    for measurement, title in TITLES.items():
+        rows = {name: result[measurement] for name, result in results.items() if result.get(measurement)}
+        if measurement == "profile":
+            for name, row in rows.items():
+                print_table(title, {function: {name: count} for function, count in row.items()})
+        else:
+            print_table(title, rows)
+        if measurement == "cost":
+            print_table("Relative to IPVS in the same mode", relative_to_ipvs(rows), ".2f")
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="bench-kernel", description=__doc__)
+    parser.add_argument("--only", action="append", choices=FORWARDERS, metavar="FORWARDER", help="one of %(choices)s; repeatable")
+    parser.add_argument("--measure", action="append", choices=TITLES, help="repeatable; default: cost, and for nat and packet_mark also megaflows and burst")
+    parser.add_argument("--check-arguments", action="store_true", help=argparse.SUPPRESS)
+    arguments = parser.parse_args()
+    if arguments.check_arguments:
+        return 0
+    gc.disable()
+    check_clock()
+    # Linux's defaults on a host with more than 4 GB.
+    run("sysctl net.netfilter.nf_conntrack_buckets=262144 net.netfilter.nf_conntrack_max=262144")
+    generator = measure.generator_cost()
+    print(f"Linux {platform.release()}, {run('ovs-vswitchd --version').splitlines()[0]}")
+    print(f"The generator's {generator:,.0f} instructions per packet are subtracted.")
+    results, status = {}, 0
+    for name in arguments.only or FORWARDERS:
+        print(f"measuring {name}", file=sys.stderr)
+        try:
+            results[name] = measure_forwarder(FORWARDERS[name], arguments.measure or default_measurements(FORWARDERS[name]), generator)
+        except BenchError as error:
+            print(f"bench-kernel: {name}: {error}", file=sys.stderr)
+            status = 1
+    report(results)
+    return status
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except BenchError as failure:
+        sys.exit(f"bench-kernel: {failure}")

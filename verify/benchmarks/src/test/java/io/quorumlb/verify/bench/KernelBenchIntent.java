@@ -1,0 +1,100 @@
+package io.quorumlb.verify.bench;
+
+import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.maglev.PoolDefinition;
+import io.quorumlb.maglev.SlotTable;
+import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.InterfacePrefix;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.connection.PoolTracking;
+import io.quorumlb.ovs.connection.Replication;
+import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.pipeline.Port;
+import io.quorumlb.ovs.pipeline.SegmentPort;
+import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.pipeline.TestIntents;
+import io.quorumlb.ovs.testbed.TrackingFixture;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The intent of one of three nodes on the network of {@code kernel/network.py}: one TCP listener and four members. */
+public final class KernelBenchIntent {
+    private static final int POOL = 1;
+    private static final int SLOTS = 1024;
+    private static final int MEMBERS = 4;
+    private static final int VIP_PORT = 80;
+    private static final int MEMBER_PORT = 8080;
+    private static final String SEGMENT = "segment";
+
+    private KernelBenchIntent() {}
+
+    /** Returns the intent at feature level 2, outside a handover. */
+    public static SwitchIntent of(Forwarding mode) {
+        var uplink = new Port(1, 2, MacAddress.parse("02:00:00:00:0a:01"), addresses("10.10.0.11"));
+        var port = new Port(3, 4, MacAddress.parse("02:00:00:00:14:01"), addresses("10.20.0.11"));
+        List<MacAddress> peers = List.of(MacAddress.parse("02:00:00:00:14:02"), MacAddress.parse("02:00:00:00:14:03"));
+        SegmentPort segment = new SegmentPort(port, addresses("10.20.0.251"))
+                .withSources(addresses("10.20.0.251"))
+                .withPeerSources(addresses("10.20.0.252", "10.20.0.253"))
+                .withPeers(new TreeSet<>(peers))
+                .withPrefixes(ipv4(new InterfacePrefix(IpAddress.parse("10.20.0.0"), 24)));
+        List<Replication.Peer> paths = peers.stream()
+                .map(peer -> new Replication.Peer(port.number(), port.mac(), peer))
+                .toList();
+        ServedListener listener =
+                TestIntents.listener(1, POOL, IpAddress.parse("10.99.0.10"), Traffic.port(Protocol.TCP, VIP_PORT));
+        return TestIntents.intent(
+                        uplink,
+                        ipv4(MacAddress.parse("02:00:00:00:aa:01")),
+                        new TreeMap<>(Map.of(SEGMENT, segment)),
+                        List.of(listener.with(mode)),
+                        List.of(pool(mode)),
+                        addresses("10.10.0.1"),
+                        DatapathType.SYSTEM)
+                .withSegmentClients(true)
+                .with(new Replication(TrackingFixture.TAG, paths, paths, false));
+    }
+
+    private static ServedPool pool(Forwarding mode) {
+        int port = mode == Forwarding.DIRECT ? VIP_PORT : MEMBER_PORT;
+        List<ServedMember> members = IntStream.rangeClosed(1, MEMBERS)
+                .mapToObj(id -> new ServedMember(
+                        id,
+                        IpAddress.parse("10.20.0." + id),
+                        port,
+                        SEGMENT,
+                        Optional.of(MacAddress.parse("02:00:00:00:be:0" + id))))
+                .toList();
+        List<TableMember> shares = members.stream()
+                .map(member -> TableMember.full(member.id(), new MemberKey(member.address(), port), 1))
+                .toList();
+        SlotTable table = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, POOL, SLOTS, shares));
+        return TestIntents.pool(POOL, 1, table.digest(), table, members)
+                .with(mode)
+                .with(PoolTracking.IDLE);
+    }
+
+    private static SortedSet<IpAddress> addresses(String... texts) {
+        return new TreeSet<>(Stream.of(texts).map(IpAddress::parse).toList());
+    }
+
+    private static <T> SortedMap<IpFamily, T> ipv4(T value) {
+        return new TreeMap<>(Map.of(IpFamily.IPV4, value));
+    }
+}
