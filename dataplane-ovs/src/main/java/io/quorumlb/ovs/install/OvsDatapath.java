@@ -4,6 +4,7 @@ import io.quorumlb.linux.KernelConntrack;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.ConntrackZones;
+import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
@@ -68,6 +69,7 @@ public final class OvsDatapath implements Datapath {
 
     private volatile boolean closed;
     private volatile Runnable beforeInstall = () -> {};
+    private volatile SlotMarks marks = SlotMarks.NONE;
 
     /**
      * Creates the datapath without connecting.
@@ -124,6 +126,12 @@ public final class OvsDatapath implements Datapath {
         return this;
     }
 
+    /** Sets the provider of packet marks, before the first call. Returns this datapath. */
+    public OvsDatapath markedBy(SlotMarks provider) {
+        marks = provider;
+        return this;
+    }
+
     /** Coalesces external changes into one notification until the next full dump. */
     private void onExternalChange() {
         if (changeNotified.compareAndSet(false, true)) {
@@ -139,13 +147,13 @@ public final class OvsDatapath implements Datapath {
             // Reset before the request, so that a change after the reply causes a new notification.
             changeNotified.set(false);
             if (reader != null) {
-                return reader.readAll();
+                return updateMarks(reader.readAll());
             }
             var first = new SwitchReader(open, owner, zoneManager::onFlowDump);
             SwitchSnapshot snapshot = first.readAll();
             zoneManager.onNewConnection(this::control);
             reader = first;
-            return snapshot;
+            return updateMarks(snapshot);
         } catch (OpenFlowException failed) {
             throw failure("read", failed);
         } finally {
@@ -163,7 +171,7 @@ public final class OvsDatapath implements Datapath {
                         DatapathException.Outcome.UNREACHABLE,
                         "bridge " + bridge.name() + ": reconnected; a full flow dump is required first");
             }
-            return reader.read(pools);
+            return updateMarks(reader.read(pools));
         } catch (OpenFlowException failed) {
             throw failure("read", failed);
         } finally {
@@ -197,9 +205,11 @@ public final class OvsDatapath implements Datapath {
             for (Meter meter : delta.putMeters()) {
                 open.putMeter(meter);
             }
+            marks.beforeInstall(delta);
             ConntrackZoneControl.Change zones = zoneManager.begin(delta, this::control, open);
             open.commit(delta, owner.value(), owner.mask());
             awaitRevalidation(open);
+            marks.afterInstall(delta);
             zoneManager.end(zones, open);
             for (int meter : delta.deleteMeters()) {
                 open.deleteMeter(meter);
@@ -365,7 +375,18 @@ public final class OvsDatapath implements Datapath {
      * @throws DatapathException if the switch could not be queried
      */
     public Fingerprint fingerprint(MacAddress source, MacAddress destination, int count) throws DatapathException {
-        return new SlotProbe(bridge, source, destination).fingerprint(count);
+        Fingerprint found =
+                marks.measure(new SlotProbe(bridge, source, destination).fingerprint(count), Corpus.tuples(count));
+        // An operator who manages the bridge can give it another datapath than the configured one.
+        return found.mark().isPresent() && !BridgeTypes.read(bridge).datapath().equals(DatapathType.SYSTEM.ovsName())
+                ? found.withMarkError("bridge %s does not use the kernel datapath".formatted(bridge.name()))
+                : found;
+    }
+
+    /** Marks the ports that the dumped flows require, and returns the dump. */
+    private SwitchSnapshot updateMarks(SwitchSnapshot dump) {
+        marks.onFlowDump(dump);
+        return dump;
     }
 
     @Override
