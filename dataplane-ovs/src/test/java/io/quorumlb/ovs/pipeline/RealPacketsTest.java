@@ -16,6 +16,7 @@ import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.DualStackFixture.Role;
 import io.quorumlb.ovs.testbed.DualStackLab;
+import io.quorumlb.ovs.testbed.NamespaceMarks;
 import io.quorumlb.testing.Namespace;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -49,6 +51,8 @@ public class RealPacketsTest {
 
     @SuppressWarnings("NullAway.Init") // set before all tests
     private static OvsDatapath node;
+
+    private SlotFunction function = SlotFunction.MULTIPATH;
 
     @BeforeAll
     static void start() throws DatapathException {
@@ -98,7 +102,7 @@ public class RealPacketsTest {
     }
 
     /** Asks a port of a VIP many times; every answer must be that of the owner of the slot, asked on the right port. */
-    private static Set<Integer> served(IpFamily family, Role role, int protocol, int vip, int port, int memberPort) {
+    private Set<Integer> served(IpFamily family, Role role, int protocol, int vip, int port, int memberPort) {
         IpAddress address = DualStackFixture.vip(family, vip);
         int pool = DualStackFixture.pool(family, role);
         Set<Integer> members = new TreeSet<>();
@@ -106,8 +110,7 @@ public class RealPacketsTest {
                 lab.ask(lab.router(), protocol == TCP ? "tcp" : "udp", client(family), address, port, TRIES)) {
             int ownPort = line.startsWith("nothing") ? 0 : Integer.parseInt(line.substring(0, line.indexOf(' ')));
             var tuple = new Tuple(client(family), address, protocol, ownPort, port);
-            int slot = SlotFormula.slot(
-                    SlotFunction.MULTIPATH, HashFields.FIVE_TUPLE, tuple, pool, DualStackFixture.SLOTS);
+            int slot = SlotFormula.slot(function, HashFields.FIVE_TUPLE, tuple, pool, DualStackFixture.SLOTS);
             int owner = DualStackFixture.table(family, role).owner(slot);
             members.add(owner);
             IpAddress member = DualStackFixture.members().get(owner - 1).address();
@@ -263,5 +266,26 @@ public class RealPacketsTest {
                 neigh + "mcast_resolicit=0");
         // What is known already would stay so for half a minute.
         namespace.ip("neigh", "flush", "dev", device);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorumlb.datapath", matches = "system")
+    void everyKindOfListenerIsServedByThePacketMark() throws DatapathException {
+        function = SlotFunction.PACKET_MARK;
+        try (var marks = new NamespaceMarks(lab.node(), "own10");
+                var marking = datapath().markedBy(marks)) {
+            SwitchIntent plain = DualStackFixture.intent();
+            marking.install(
+                    FlowDelta.between(marking.readBack().ownFlows(), Pipeline.flows(plain.withSlotFunction(function))));
+            try {
+                assertTrue(marking.fingerprint(DualStackFixture.ROUTER, DualStackFixture.own(10), 8)
+                        .supports(function));
+                for (IpFamily family : IpFamily.values()) {
+                    everyKindOfListenerIsServedByTheOwnerOfTheSlot(family);
+                }
+            } finally {
+                marking.install(FlowDelta.between(marking.readBack().ownFlows(), Pipeline.flows(plain)));
+            }
+        }
     }
 }

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Real packets take their slots from the packet mark, on two nodes with a shared link. */
+/** Real packets take their slots from the packet mark, on two nodes with a shared link. {@link RealPacketsTest} covers {@code nat} on dedicated links. */
 @Tag("slow")
 @Timeout(600)
 @EnabledIfSystemProperty(named = "quorumlb.datapath", matches = "system")
@@ -77,14 +77,10 @@ public class SlotMarkPacketsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"DIRECT, IPV4", "DIRECT, IPV6", "SOURCE_NAT, IPV4", "SOURCE_NAT, IPV6", "NAT, IPV4", "NAT, IPV6"})
+    @CsvSource({"DIRECT, IPV4", "DIRECT, IPV6", "SOURCE_NAT, IPV4", "SOURCE_NAT, IPV6"})
     void packetsReachThePredictedMember(Forwarding mode, IpFamily family) throws DatapathException {
         IpAddress vip = FlatFixture.vip(family);
         IpAddress client = FlatFixture.farClient(family);
-        IpAddress back = mode == Forwarding.NAT ? FlatFixture.gateway(family, 1) : FlatFixture.address(family, 1, 1);
-        for (int member = 1; member <= 2; member++) {
-            network.member(member).namespace().ip("route", "replace", client.toString(), "via", back.toString());
-        }
         network.router().steer(vip, 1);
         ServedPool pool = pool(mode, family);
         for (HashFields hash : HashFields.values()) {
