@@ -278,7 +278,7 @@ public final class OvsDatapath implements Datapath {
 
     private void awaitRevalidation(OpenFlowConnection open) throws DatapathException {
         try {
-            Revalidation.await(control(), bridge, () -> open.touch(scratchFlow()));
+            Revalidation.await(control(), bridge, () -> open.touch(scratchFlow()), () -> open.execute(List.of()));
         } catch (UnixControlException | OpenFlowException failed) {
             closeControl();
             throw new DatapathException(

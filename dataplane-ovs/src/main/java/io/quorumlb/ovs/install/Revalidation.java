@@ -3,6 +3,7 @@ package io.quorumlb.ovs.install;
 import io.quorumlb.ovs.openflow.OpenFlowException;
 import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
+import java.time.Duration;
 
 /**
  * Waits until a flow change is in effect, that is, until no datapath flow derived from the old flow tables is left.
@@ -13,10 +14,12 @@ import io.quorumlb.ovs.unixctl.UnixControlException;
  */
 final class Revalidation {
     private static final int ROUNDS = 2;
+    private static final int WAKE_UP_FIRST_MILLIS = 2;
+    private static final int WAKE_UP_LAST_MILLIS = 256;
 
     private Revalidation() {}
 
-    /** Makes the switch start a round. */
+    /** Sends a request to the switch. */
     @FunctionalInterface
     interface Trigger {
         void fire() throws OpenFlowException;
@@ -25,13 +28,22 @@ final class Revalidation {
     /**
      * Waits for two revalidation rounds.
      *
+     * @param trigger makes the switch start a round
+     * @param wakeUp makes the switch run its main loop
      * @throws UnixControlException if the switch does not confirm them in time
      */
-    static void await(UnixControl control, OvsBridge bridge, Trigger trigger)
+    static void await(UnixControl control, OvsBridge bridge, Trigger trigger, Trigger wakeUp)
             throws UnixControlException, OpenFlowException {
         for (int round = 0; round < ROUNDS; round++) {
             UnixControl.PendingCall wait = control.begin("revalidator/wait");
             trigger.fire();
+            // If a round ends in the middle of the switch's main loop, the response waits until something wakes that
+            // loop.
+            for (int millis = WAKE_UP_FIRST_MILLIS;
+                    millis <= WAKE_UP_LAST_MILLIS && wait.isPendingAfter(Duration.ofMillis(millis));
+                    millis *= 2) {
+                wakeUp.fire();
+            }
             try {
                 var _ = wait.result();
             } catch (UnixControlException failed) {

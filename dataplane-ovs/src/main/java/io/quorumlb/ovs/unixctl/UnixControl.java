@@ -127,6 +127,21 @@ public final class UnixControl implements AutoCloseable {
             this.response = response;
         }
 
+        /** Returns true if the call is still open after this time. {@link #result} reports any failure. */
+        public boolean isPendingAfter(Duration time) {
+            try {
+                var _ = response.get(time.toNanos(), TimeUnit.NANOSECONDS);
+                return false;
+            } catch (TimeoutException _) {
+                return true;
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                return false;
+            } catch (ExecutionException _) {
+                return false;
+            }
+        }
+
         /**
          * Waits for the response and returns the command's output.
          *
