@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -165,6 +166,7 @@ class ManyPoolsTest {
 
     @Test
     void afterAPauseAllIsReadAtOnce() {
+        cluster.until(() -> n2.state().datapath().phase() == SwitchState.Phase.IDLE, Duration.ofSeconds(1));
         n2.muted.add(NodeEffect.ReadSwitch.class);
         cluster.tick(Duration.ofSeconds(2));
         cluster.run(Duration.ofMillis(100));
