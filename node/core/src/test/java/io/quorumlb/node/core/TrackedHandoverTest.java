@@ -131,17 +131,25 @@ class TrackedHandoverTest {
         assertEquals(0, tracking(N3).epoch());
         long before = cluster.generation();
         cluster.admin("be1", AdminState.DRAINED);
+        // The generation may follow the last confirmation within one tick.
+        Set<NodeId> confirmed = new TreeSet<>();
         cluster.until(
-                () -> cluster.nodes().stream().allMatch(node -> node.web().handoverRevision() > 0)
-                        || cluster.generation() > before,
+                () -> {
+                    cluster.nodes().stream()
+                            .filter(node -> node.web().generation() == before
+                                    && node.web().handoverRevision() > 0)
+                            .filter(node -> tracking(node.self)
+                                    .previousOwners()
+                                    .orElseThrow()
+                                    .slotsByMember()
+                                    .containsKey(1))
+                            .forEach(node -> confirmed.add(node.self));
+                    return cluster.generation() > before;
+                },
                 SHORT);
-        // The leader may propose the generation in the step in which its own switch confirms.
-        cluster.nodes().forEach(node -> {
-            assertTrue(node.web().handoverRevision() > 0);
-            assertEquals(before, node.web().generation());
-        });
-        assertTrue(tracking(N3).previousOwners().orElseThrow().slotsByMember().containsKey(1));
+        assertEquals(Set.of(N1, N2, N3), confirmed);
         cluster.until(() -> cluster.proven(WITHOUT_BE1, N1, N2, N3), SHORT);
+
         assertEquals(Map.of(), cluster.log.state().handovers().unconfirmed());
 
         cluster.forget();
