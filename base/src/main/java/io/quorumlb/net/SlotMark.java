@@ -18,4 +18,9 @@ public final class SlotMark {
     public static final int CONNECTION_SHIFT = 16;
 
     private SlotMark() {}
+
+    /** Returns true if the rule wrote this mark. */
+    public static boolean hasMarker(int mark) {
+        return (mark & MARKER) != 0;
+    }
 }

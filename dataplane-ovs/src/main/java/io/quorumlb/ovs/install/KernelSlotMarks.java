@@ -199,7 +199,7 @@ public final class KernelSlotMarks implements SlotMarks {
             List<Integer> marks = SlotMarkProbe.measure(corpus.stream()
                     .map(tuple -> SlotProbe.frame(tuple, ANY_MAC, ANY_MAC))
                     .toList());
-            return marks.stream().allMatch(mark -> (mark & SlotMark.MARKER) != 0)
+            return marks.stream().allMatch(SlotMark::hasMarker)
                     ? fingerprint.withMarks(marks)
                     : fingerprint.withMarkError("this kernel's nftables did not mark the probe packets");
         } catch (LinuxException failed) {

@@ -56,6 +56,7 @@ class ArchitectureTest {
             "io.quorumlb.ovs.connection.SweepRules",
             "io.quorumlb.ovs.install.ConnectionTable",
             "io.quorumlb.ovs.install.Datapath",
+            "io.quorumlb.ovs.install.SlotMarks",
             "io.quorumlb.node.announce.Announcer",
             "io.quorumlb.node.cli.DevMode",
             "io.quorumlb.lbctl.output.View",
