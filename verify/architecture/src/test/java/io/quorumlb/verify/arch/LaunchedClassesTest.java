@@ -27,6 +27,7 @@ class LaunchedClassesTest {
     private static final List<String> SOURCE_ROOTS = List.of(
             "verify/benchmarks/src/test/java",
             "verify/simulation/src/test/java",
+            "node/dev/src/test/java",
             "node/server/src/main/java",
             "lbctl/src/main/java");
 
