@@ -2,6 +2,7 @@ package io.quorumlb.ovs.flow;
 
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -13,13 +14,14 @@ import java.util.function.IntPredicate;
  * @param mask the cookie bits to compare
  */
 public record FlowSelection(Set<Integer> tables, Set<Long> cookies, long mask) {
-    public static final FlowSelection NOTHING = new FlowSelection(Set.of(), Set.of(), -1);
+    public static final FlowSelection NOTHING =
+            new FlowSelection(Collections.emptySortedSet(), Collections.emptySortedSet(), -1);
 
     /** Selects the flows whose cookies equal one of these under the mask. */
     public static FlowSelection ofCookies(Collection<Long> cookies, long mask) {
         Set<Long> masked = new HashSet<>();
         cookies.forEach(cookie -> masked.add(cookie & mask));
-        return new FlowSelection(Set.of(), masked, mask);
+        return new FlowSelection(Collections.emptySortedSet(), masked, mask);
     }
 
     public boolean contains(InstalledFlow installed) {
