@@ -68,7 +68,8 @@ class MaintenanceTest {
         cluster.until(() -> !announced(N1) && !ownsGateways(N1) && !leads(N1), SOON);
         assertEquals(
                 "maintenance (new disk, by admin)", cluster.node(N1).report().notAnnouncedReason());
-        assertTrue(cluster.proven(ClusterFixture.FOUR_UP, N1), "packets that still come are forwarded");
+        // Packets that still arrive are forwarded. The gateway move may still be being installed.
+        cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, N1), Duration.ofMillis(100));
         cluster.run(Duration.ofSeconds(30));
         assertFalse(announced(N1) || ownsGateways(N1) || leads(N1));
         assertTrue(announced(N2) && announced(N3));
