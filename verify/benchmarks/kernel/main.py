@@ -75,7 +75,8 @@ def report(results: dict[str, dict[str, Row]]) -> None:
 def main() -> int:
     parser = argparse.ArgumentParser(prog="bench-kernel", description=__doc__)
     parser.add_argument("--only", action="append", choices=FORWARDERS, metavar="FORWARDER", help="one of %(choices)s; repeatable")
-    parser.add_argument("--measure", action="append", choices=TITLES, help="repeatable; default: cost, and for nat and packet_mark also megaflows and burst")
+    parser.add_argument("--measure", action="append", choices=TITLES,
+                        help="repeatable; default: cost, and for nat and packet_mark also megaflows and burst")
     parser.add_argument("--check-arguments", action="store_true", help=argparse.SUPPRESS)
     arguments = parser.parse_args()
     if arguments.check_arguments:
