@@ -1,5 +1,7 @@
 package io.quorumlb.node.core;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -164,9 +166,11 @@ class ManyPoolsTest {
         assertEquals(1, n2.wanted(NodeEffect.ReadSwitch.class).size());
     }
 
-    @Test
-    void afterAPauseAllIsReadAtOnce() {
-        cluster.until(() -> n2.state().datapath().phase() == SwitchState.Phase.IDLE, Duration.ofSeconds(1));
+    @ParameterizedTest
+    @EnumSource(names = {"IDLE", "READING"})
+    void onlyADumpRequestedAfterAPauseVerifiesPools(SwitchState.Phase phase) {
+        cluster.until(() -> n2.state().datapath().phase() == phase, Duration.ofSeconds(5));
+        cluster.forget();
         n2.muted.add(NodeEffect.ReadSwitch.class);
         cluster.tick(Duration.ofSeconds(2));
         cluster.run(Duration.ofMillis(100));

@@ -88,7 +88,7 @@ public final class FlowReconciler {
     public static void onPoolsRead(StepContext step, SortedSet<Integer> pools, SwitchSnapshot part, long flowModsSent) {
         Optional<SwitchSnapshot> before = step.datapath.snapshot();
         boolean change = step.datapath.comparison().attempt().isPresent();
-        if (before.isEmpty() || !change) {
+        if (before.isEmpty() || !change || step.datapath.phase() == Phase.READING_IN_DOUBT) {
             // The knowledge of the other flows was invalidated in the meantime.
             requestFullDump(step);
             return;
@@ -149,7 +149,9 @@ public final class FlowReconciler {
     public static void onResume(StepContext step) {
         step.datapath = step.datapath.unverified();
         TableGaps.onResume(step);
-        if (step.datapath.phase() != Phase.IDLE) {
+        if (step.datapath.phase() == Phase.READING) {
+            step.datapath = step.datapath.withPhase(Phase.READING_IN_DOUBT);
+        } else if (step.datapath.phase() != Phase.IDLE) {
             // The call in flight may predate the pause.
             step.datapath = step.datapath.readAgain(step.now);
         } else if (step.datapath.snapshot().isPresent()) {

@@ -91,7 +91,7 @@ public record SwitchState(
         IDLE,
         READING,
         /**
-         * The connection was lost during a dump, so the result may come from a switch process that no longer exists.
+         * The connection was lost or the process paused during a dump, so the result may be outdated.
          */
         READING_IN_DOUBT,
         CHANGING
