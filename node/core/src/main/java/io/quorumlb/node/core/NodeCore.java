@@ -64,9 +64,10 @@ public final class NodeCore {
     public static Step step(
             NodeState state, List<NodeEvent> events, MonotonicTime now, Duration paused, Duration slept) {
         var step = new StepContext(state, now);
-        // A pause during the sleep leaves messages in the sockets.
-        step.queueDelay =
-                now.since(state.steppedAt()).minus(slept.compareTo(paused) > 0 ? slept.minus(paused) : Duration.ZERO);
+        if (slept.compareTo(paused) > 0) {
+            // Nothing was queued during the sleep, except in the sockets of a paused process.
+            step.queueDelay = step.queueDelay.minus(slept.minus(paused));
+        }
         // Pauses come first: the events may have been queued during one and must not be taken as fresh.
         RaftLogFollower.detectPause(step, paused);
         GossipExchange.detectStall(step);

@@ -48,7 +48,7 @@ public final class StepContext {
     public final MonotonicTime now;
 
     /** An upper bound on the time for which the events of this step were queued. */
-    public Duration queueDelay = Duration.ZERO;
+    public Duration queueDelay;
 
     public StepSchedule schedule;
 
@@ -110,6 +110,7 @@ public final class StepContext {
 
     public StepContext(NodeState state, MonotonicTime now) {
         this.now = now;
+        this.queueDelay = now.since(state.steppedAt());
         this.schedule = state.schedule();
         this.proposals = new TreeMap<>(state.proposals());
         load(state);
