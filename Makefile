@@ -12,7 +12,7 @@ comma := ,
 space := $() $()
 selection = $(if $(TESTS),-Dtest='$(subst $(space),$(comma),$(TESTS))' -Dit.test='$(subst $(space),$(comma),$(TESTS))')
 BENCH := verify/benchmarks
-.PHONY: help build dev package test-package install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-api bench-node bench-vip chaos soak storms
+.PHONY: help build dev package test-package test-kernel install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-api bench-node bench-vip chaos soak storms
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -56,8 +56,8 @@ compile:
 test: compile ## run the linters and all tests but the long ones, including the lab with real packets (as root)
 	@$(call run_tests,-T3 -Pcluster)
 
-test-all: test ## run test, test-long, test-package and test-client (about two hours on two cores)
-	@$(MAKE) --no-print-directory --keep-going -j1 test-long test-package test-client
+test-all: test ## run test, test-long, test-kernel, test-package and test-client (about two hours on two cores)
+	@$(MAKE) --no-print-directory --keep-going -j1 test-long test-kernel test-package test-client
 
 test-long: compile ## run the tests tagged "long"; TESTS="TraceIT FaultsIT" selects classes
 	@$(call run_tests,-T2 -Pcluster$(comma)long $(selection))
@@ -68,6 +68,9 @@ test-package: package ## install, upgrade and purge the packages on Debian 12 an
 	@packaging/test
 	@packaging/test-upgrade
 	@packaging/test-upgrade first
+
+test-kernel: build ## run a complete node on the kernel datapath, in an emulated machine (as root)
+	@verify/cluster/kernel/test
 
 test-client: install-client ## build proto/example against the installed client
 	$(MAVEN) -q -f proto/example/pom.xml package
