@@ -60,6 +60,8 @@ public final class WriteProposer {
      */
     Outcome propose(Command.Requested write) throws InterruptedException {
         long end = retryDeadline();
+        // An attempt that runs into the deadline turns "nothing was written" into an unknown outcome.
+        long attemptMin = Math.max(ATTEMPT_MIN.toNanos(), (end - nanoTime.getAsLong()) / 10);
         Optional<String> unknownReason = Optional.empty();
         while (true) {
             Leadership before = watch.current().leadership();
@@ -80,12 +82,14 @@ public final class WriteProposer {
                             tooNew,
                             FeatureLevelUpgrade.blockers(
                                     watch.current(), tooNew.needed(), new MonotonicTime(nanoTime.getAsLong())));
-                case ProposeOutcome.Unknown(String reason) -> unknownReason = Optional.of(reason);
+                // The first reason is the cause; the last attempt may only have run into the deadline.
+                case ProposeOutcome.Unknown(String reason) ->
+                    unknownReason = unknownReason.or(() -> Optional.of(reason));
                 case ProposeOutcome.NotLeader _ -> {
                     // A proposal to an earlier leader may still commit.
                 }
             }
-            if (end - nanoTime.getAsLong() < ATTEMPT_MIN.toNanos()) {
+            if (end - nanoTime.getAsLong() < attemptMin) {
                 throw unknownReason
                         .map(reason -> ApiErrors.unknown(reason, write.origin().request()))
                         .orElseGet(() -> ApiErrors.noLeader(noLeaderMessage()));
