@@ -4,8 +4,8 @@ segments:
   gateways:
   - {node: n1, address: 192.0.2.14}
 pools:
-- {name: snat, forwarding: FORWARDING_SOURCE_NAT, slots: 256}
-- {name: direct, forwarding: FORWARDING_DIRECT, slots: 256}
+- {name: snat, forwarding: FORWARDING_SOURCE_NAT, slots: 256, monitor: {type: MONITOR_TYPE_TCP}}
+- {name: direct, forwarding: FORWARDING_DIRECT, slots: 256, monitor: {type: MONITOR_TYPE_TCP}}
 members:
 - {name: be1, pool: snat, segment: lan, address: "192.0.2.21:8080"}
 - {name: be2, pool: snat, segment: lan, address: "192.0.2.22:8080"}
