@@ -23,6 +23,9 @@ public final class TableMerge {
     /** The earlier copies of source NAT connections that the other switch has not listed so far. */
     private final BitSet unconfirmedCopies = new BitSet();
 
+    /** True during the second listing, which only corrects the deletions after the first. */
+    private boolean rechecking;
+
     /** Creates a merge that keeps the entries of the connections that this switch carries. */
     public TableMerge(ConnectionTable table, long tag) {
         this.table = table;
@@ -78,6 +81,15 @@ public final class TableMerge {
 
     /** Writes some of the other switch's entries. */
     public void write(List<ConnectionEntry> entries) throws DatapathException {
+        if (rechecking) {
+            table.restore(
+                    tag,
+                    entries.stream()
+                            .filter(entry ->
+                                    !entry.is(ConnectionEntry.CLOSED) && unconfirmedCopies.get(entryHash(entry)))
+                            .toList());
+            return;
+        }
         Map<Boolean, List<ConnectionEntry>> byConflict = entries.stream()
                 .collect(Collectors.partitioningBy(entry -> !entry.isClient()
                         && carriedConnections.get(connectionHash(entry))
@@ -94,14 +106,22 @@ public final class TableMerge {
      * them, and direct the replies of their source port's next connection to the wrong client.
      *
      * @param complete whether all entries of a complete table have been written
+     * @return true if the caller must list and write the other table once more: a client may have reopened a deleted
+     *     connection with the same ports after its part was listed
      */
-    public void finish(boolean complete) throws DatapathException {
-        int parts = complete && !unconfirmedCopies.isEmpty() ? table.parts() : 0;
-        for (int part = 0; part < parts; part++) {
-            table.delete(established(table, part).stream()
-                    .filter(entry -> isOpenSourceNatCopy(entry) && unconfirmedCopies.get(entryHash(entry)))
-                    .toList());
+    public boolean finish(boolean complete) throws DatapathException {
+        if (rechecking || !complete || unconfirmedCopies.isEmpty()) {
+            return false;
         }
+        int parts = table.parts();
+        for (int part = 0; part < parts; part++) {
+            List<ConnectionEntry> ended = established(table, part).stream()
+                    .filter(entry -> isOpenSourceNatCopy(entry) && unconfirmedCopies.get(entryHash(entry)))
+                    .toList();
+            table.delete(ended);
+            rechecking |= !ended.isEmpty();
+        }
+        return rechecking;
     }
 
     private static boolean isOpenSourceNatCopy(ConnectionEntry entry) {

@@ -6,6 +6,8 @@ import static io.quorumlb.ovs.connection.ConnectionEntry.NATIVE;
 import static io.quorumlb.ovs.connection.TestEntries.LIVE;
 import static io.quorumlb.ovs.connection.TestEntries.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.CopyKind;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
 class TableMergeTest {
     private final List<StoredEntry> stored = new ArrayList<>();
     private final List<ConnectionEntry> deleted = new ArrayList<>();
+    private final List<ConnectionEntry> received = new ArrayList<>();
     private final ConnectionTable table = new RecordingTable();
     private final TableMerge merge = new TableMerge(table, 1);
 
@@ -36,6 +39,22 @@ class TableMergeTest {
         merge.finish(true);
 
         assertEquals(List.of(ended, carriedAndEnded), deleted);
+    }
+
+    @Test
+    void secondListingRestoresAConnectionThatWasReopenedDuringTheFirst() throws DatapathException {
+        ConnectionEntry reopened = store(sourceNat(1, ESTABLISHED));
+        ConnectionEntry open = store(sourceNat(2, ESTABLISHED));
+        merge.distrustExistingEntries();
+        merge.write(List.of(open));
+        assertTrue(merge.finish(true));
+
+        received.clear();
+        merge.write(List.of(reopened, open));
+        assertFalse(merge.finish(true));
+
+        assertEquals(List.of(reopened), received);
+        assertEquals(List.of(reopened), deleted, "only the first listing deletes");
     }
 
     @Test
@@ -78,7 +97,7 @@ class TableMergeTest {
 
         @Override
         public void receive(long tag, CopyKind kind, List<ConnectionEntry> copies) {
-            // The packet tests cover the effect of copies.
+            received.addAll(copies);
         }
 
         @Override

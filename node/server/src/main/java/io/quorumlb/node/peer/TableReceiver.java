@@ -51,8 +51,12 @@ public final class TableReceiver {
             }
             var request =
                     ListConnectionsRequest.newBuilder().setCaller(link.get().caller());
-            return receive(
-                    pull, merge, PeerServiceGrpc.newBlockingV2Stub(channel).listConnections(request.build()));
+            NodeEvent.TableTransferred result;
+            do {
+                result = receive(
+                        pull, merge, PeerServiceGrpc.newBlockingV2Stub(channel).listConnections(request.build()));
+            } while (merge.finish(result.complete()));
+            return result;
         } catch (StatusException e) {
             return failed(pull, describe(e.getStatus()));
         } catch (TimeoutException _) {
@@ -67,7 +71,7 @@ public final class TableReceiver {
         }
     }
 
-    private static NodeEvent receive(
+    private static NodeEvent.TableTransferred receive(
             NodeEffect.PullTable pull, TableMerge merge, BlockingClientCall<?, ListConnectionsResponse> call)
             throws StatusException, TimeoutException, DatapathException, InterruptedException {
         long entries = 0;
@@ -75,7 +79,6 @@ public final class TableReceiver {
         while (true) {
             ListConnectionsResponse message = call.read(MESSAGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             if (message == null) {
-                merge.finish(complete);
                 return new NodeEvent.TableTransferred(pull.number(), entries, complete);
             }
             merge.write(message.getConnectionsList().stream()
