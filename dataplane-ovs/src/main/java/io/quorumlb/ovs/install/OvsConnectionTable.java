@@ -62,8 +62,12 @@ final class OvsConnectionTable implements ConnectionTable {
     OvsConnectionTable(ConntrackReader reader, ConntrackZones zones, Requests requests, Dumps dumps) {
         this.reader = reader;
         this.zones = zones;
-        this.requests = requests;
-        this.dumps = dumps;
+        // A transfer is interrupted when a newer one replaces it.
+        this.requests = batch -> ShieldedCall.run(() -> {
+            requests.execute(batch);
+            return batch;
+        });
+        this.dumps = filter -> ShieldedCall.run(() -> dumps.flows(filter));
     }
 
     @Override
