@@ -81,9 +81,11 @@ class FrameFuzzTest extends FuzzTarget {
         assertEquals(error.sender().family(), error.reporter().family());
         assertEquals(error.sender().family(), error.receiver().family());
         IpAddress member = error.sender() instanceof Ipv4Address ? MEMBER_V4 : MEMBER_V6;
+        // An error that the member itself reported becomes a packet to its own source, which the parser rejects.
+        Optional<IpAddress> expected = Optional.of(member).filter(address -> !address.equals(error.reporter()));
         error.toSender(ONE, OTHER, member, 8080)
-                .ifPresent(frame ->
-                        assertEquals(Optional.of(member), IcmpError.parse(frame).map(IcmpError::sender)));
+                .ifPresent(
+                        frame -> assertEquals(expected, IcmpError.parse(frame).map(IcmpError::sender)));
     }
 
     @Test
