@@ -184,7 +184,7 @@ async function settled() {
       throw new Error(`not settled after ${SETTLE_MILLIS / 1_000} s: ${problem}`);
     }
     console.error(problem);
-    await pause(5_000);
+    await pause(2_000);
   }
 }
 
