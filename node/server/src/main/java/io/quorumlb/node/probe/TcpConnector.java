@@ -53,9 +53,10 @@ final class TcpConnector {
         SocketChannel channel = openChannel(source);
         try {
             channel.setOption(StandardSocketOptions.SO_LINGER, 0);
-            channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
             channel.bind(socketAddress(source, 0));
+            // Set only now: with it, bind() scans a quarter of the ephemeral ports first, which TIME_WAIT can fill.
+            channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
             channel.configureBlocking(false);
             var _ = channel.connect(target);
             channel.configureBlocking(true);
