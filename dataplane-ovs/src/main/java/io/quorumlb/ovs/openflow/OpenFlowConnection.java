@@ -275,7 +275,10 @@ public final class OpenFlowConnection implements AutoCloseable {
                 }
                 writer.flush();
                 var _ = deadline.await(
-                        exchange.whenReturned(end), "waiting for " + frames.size() + " probe packets", handler);
+                        exchange.whenReturned(end),
+                        exchange::arrivedCount,
+                        "waiting for " + frames.size() + " probe packets",
+                        handler);
             }
             return exchange.fields();
         } catch (InterruptedException interrupted) {

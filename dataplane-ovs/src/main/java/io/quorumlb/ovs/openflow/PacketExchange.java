@@ -37,6 +37,10 @@ final class PacketExchange implements Exchange {
         return arrived;
     }
 
+    synchronized int arrivedCount() {
+        return arrivedCount;
+    }
+
     private void complete() {
         if (arrivedCount == awaited) {
             arrived.complete(true);
