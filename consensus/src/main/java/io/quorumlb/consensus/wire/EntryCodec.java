@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.wire;
 
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.Command;
@@ -113,7 +114,9 @@ public final class EntryCodec {
      * @throws UnreadableEntryException naming the field that is invalid, unset or unknown
      */
     public static Command fromWire(LogEntry entry) {
-        requireKnown(entry);
+        if (hasUnknownFields(entry)) {
+            requireKnown(entry);
+        }
         try {
             Command command = command(entry);
             return entry.hasOrigin()
@@ -373,6 +376,18 @@ public final class EntryCodec {
                         message.getKeptMembersList(),
                         message.getReleasedMembersList(),
                         message.getFailedMembersList()));
+    }
+
+    /** Parses the entry again, which is several times cheaper than visiting its fields by reflection. */
+    private static boolean hasUnknownFields(LogEntry entry) {
+        try {
+            return DiscardUnknownFieldsParser.wrap(LogEntry.parser())
+                            .parseFrom(entry.toByteString())
+                            .getSerializedSize()
+                    != entry.getSerializedSize();
+        } catch (InvalidProtocolBufferException _) {
+            return true;
+        }
     }
 
     /** Rejects unknown fields. Ignoring a field from a newer version would make this node compute a different state. */
