@@ -38,12 +38,20 @@ final class PlanningScope {
     /** Writes that overlap are planned together, so that they share Raft syncs, switch changes and gossip messages. */
     private static final Duration BATCH_WINDOW = Duration.ofMillis(100);
 
+    /**
+     * No scan starts while this many generations are in flight. More would time out in Raft's queue and be proposed
+     * again, whereas a pool that waits here gets one generation for all its changes.
+     */
+    private static final int PROPOSALS_MAX = 32;
+
     private PlanningScope() {}
 
     /** Removes and returns the pools that have been due for the longest time. */
     static List<Pool> takeDue(StepContext step) {
         Deadlines due = step.planning.due();
-        if (!step.now.reached(step.planning.pausedUntil()) || !due.isDue(step.now)) {
+        if (!step.now.reached(step.planning.pausedUntil())
+                || !due.isDue(step.now)
+                || step.proposals.size() >= PROPOSALS_MAX) {
             return List.of();
         }
         Model model = step.log.cluster().model();

@@ -94,6 +94,15 @@ public final class ApiErrors {
         return of(Code.UNAVAILABLE, "NO_LEADER", message);
     }
 
+    /** Returns the error for a write that waited too long for earlier writes. */
+    public static StatusRuntimeException writesQueued(int limit) {
+        return of(
+                Code.UNAVAILABLE,
+                "WRITES_QUEUED",
+                "this node has %d writes in flight, which is the limit, and this attempt wrote nothing: retry later, or combine the changes in one Apply"
+                        .formatted(limit));
+    }
+
     /**
      * Returns the error for a rejection that no leader has confirmed. An earlier attempt with the same request ID may
      * have committed.

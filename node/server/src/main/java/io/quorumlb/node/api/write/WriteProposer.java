@@ -38,6 +38,7 @@ public final class WriteProposer {
     /** Time reserved for the response to reach the caller. */
     private static final Duration RESPONSE_MARGIN = Duration.ofMillis(200);
 
+    private final WriteQueue queue = new WriteQueue();
     private final StateWatch watch;
     private final LeaderRoutes routes;
     private final LongSupplier nanoTime;
@@ -59,6 +60,19 @@ public final class WriteProposer {
      * @throws io.grpc.StatusRuntimeException if there is no outcome
      */
     Outcome propose(Command.Requested write) throws InterruptedException {
+        if (!queue.enter()) {
+            throw watch.current().leader().isEmpty()
+                    ? ApiErrors.noLeader(noLeaderMessage())
+                    : ApiErrors.writesQueued(WriteQueue.IN_FLIGHT_MAX);
+        }
+        try {
+            return proposeWithRetries(write);
+        } finally {
+            queue.leave();
+        }
+    }
+
+    private Outcome proposeWithRetries(Command.Requested write) throws InterruptedException {
         long end = retryDeadline();
         // An attempt that runs into the deadline turns "nothing was written" into an unknown outcome.
         long attemptMin = Math.max(ATTEMPT_MIN.toNanos(), (end - nanoTime.getAsLong()) / 10);
