@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -54,8 +53,7 @@ public final class ApiServer implements AutoCloseable {
     private static final int RESETS_MAX = 2_000;
 
     private final ExecutorService calls = CallThreads.open("call-");
-    private final ExecutorService peerCalls = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("peer-call-", 0).factory());
+    private final ExecutorService peerCalls = CallThreads.open("peer-call-");
     private final EventLoops clientLoops = new EventLoops("client-io-", 2);
     private final EventLoops peerLoops = new EventLoops("peer-io-", 2);
     private final HealthStatusManager health = new HealthStatusManager();

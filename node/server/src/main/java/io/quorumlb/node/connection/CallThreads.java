@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executors for client calls. They use platform threads: virtual threads yield only when they block, so a CPU-bound
- * call would delay probes, gossip and the route lease.
+ * Executors for calls. They use platform threads: virtual threads yield only when they block, so a CPU-bound call would
+ * delay probes and the route lease, and a burst of probes would delay gossip.
  */
 public final class CallThreads {
     private static final Logger LOG = LoggerFactory.getLogger(CallThreads.class);

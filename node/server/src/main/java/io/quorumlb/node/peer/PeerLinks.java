@@ -29,8 +29,10 @@ public final class PeerLinks implements AutoCloseable {
     /** An upper bound; the deadline of the peer whose request is relayed may be shorter. */
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(10);
 
-    private final ExecutorService callbacks = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("peer-callback-", 0).factory());
+    /** Platform threads, because a virtual thread waits behind every probe and watch that became runnable before it. */
+    private final ExecutorService callbacks = Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("peer-callback-", 0).factory());
+
     private final NodeSettings settings;
     private final Function<NodeId, ChannelCredentials> credentials;
     private final PeerStatistics statistics;
@@ -102,7 +104,9 @@ public final class PeerLinks implements AutoCloseable {
                 statistics,
                 nanoTime);
         return new OpenLink(
-                address, link, Thread.ofVirtual().name("peer-link-" + peer).start(link));
+                address,
+                link,
+                Thread.ofPlatform().daemon().name("peer-link-" + peer).start(link));
     }
 
     @Nullable
