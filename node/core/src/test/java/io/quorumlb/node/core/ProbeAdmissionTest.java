@@ -10,8 +10,10 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,9 +65,30 @@ class ProbeAdmissionTest {
     @Test
     void firstProbesFollowEachOtherInBatches() {
         cluster.run(Duration.ofMillis(20));
-        assertEquals(128, probed());
-        cluster.run(Duration.ofMillis(400));
+        assertEquals(32, probed());
+        cluster.run(Duration.ofMillis(1500));
         assertEquals(MEMBERS, probed());
+    }
+
+    @Test
+    void noBatchStartsWhileThePreviousOneIsSlowlySucceeding() {
+        node.muted.add(NodeEffect.Probe.class);
+        cluster.run(Duration.ofMillis(20));
+        List<ProbeTarget> first = node.wanted(NodeEffect.Probe.class).stream()
+                .map(NodeEffect.Probe::target)
+                .filter(target -> target.key().port() >= 10_000)
+                .limit(10)
+                .toList();
+
+        for (ProbeTarget target : first) {
+            node.deliver(new NodeEvent.ProbeFinished(
+                    target.memberId(), target.number(), new ProbeResult(true, "connected")));
+            cluster.run(Duration.ofMillis(100));
+        }
+        assertEquals(32, probed());
+
+        cluster.run(Duration.ofMillis(200));
+        assertEquals(32 + 128, probed());
     }
 
     @Test

@@ -16,11 +16,16 @@ final class ProbeAdmission {
     /** Below the shell's limit of 2,000, because a probe keeps its permit there for a moment after its result. */
     private static final int IN_FLIGHT_MAX = 1900;
 
-    /** First probes are all due at once. Thousands of them would overflow the accept queue of a shared host. */
-    private static final int BATCH = 128;
+    /**
+     * First probes are all due at once, so each batch waits for the previous one. Thousands of them would overflow the
+     * accept queue of a shared host, and make the probes of serving members time out.
+     */
+    private static final int BATCH = 32;
 
-    /** Keeps members that time out from delaying the first probes of the others. */
+    /** After this time without a successful first probe, the pending ones wait for their timeout and cause no load. */
     private static final Duration BATCH_WAIT_MAX = Duration.ofMillis(200);
+
+    private static final int BATCH_AFTER_WAIT = 128;
 
     private static final IdSummary<MemberProbe, Integer> IN_FLIGHT =
             new IdSummary<>(probe -> probe.queue().pending().size(), Integer::sum);
@@ -41,8 +46,17 @@ final class ProbeAdmission {
         int inFlight = IN_FLIGHT.of(step.probes).orElse(0);
         room = IN_FLIGHT_MAX - inFlight;
         if (inFlight <= BATCH / 2 || nextBatch.map(step.now::reached).orElse(true)) {
-            batchRoom = BATCH;
+            batchRoom = inFlight <= BATCH / 2 ? BATCH : BATCH_AFTER_WAIT;
             nextBatch = Optional.empty();
+        }
+    }
+
+    /** Restarts the wait for the current batch, which is making progress. */
+    static void onFirstProbeSucceeded(StepContext step) {
+        ProbeBacklog backlog = step.probeSchedule.backlog();
+        if (backlog.nextBatch().isPresent()) {
+            step.probeSchedule = step.probeSchedule.withBacklog(
+                    new ProbeBacklog(backlog.probed(), backlog.unprobed(), Optional.of(step.now.plus(BATCH_WAIT_MAX))));
         }
     }
 

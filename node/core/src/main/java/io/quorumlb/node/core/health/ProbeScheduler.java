@@ -53,6 +53,9 @@ public final class ProbeScheduler {
                             ? probe.queue().ended(number, result, step.now)
                             : probe.queue().without(number));
             step.putProbe(memberId, countResults(step, memberId, noted, monitor.get()));
+            if (number == 1 && result.success()) {
+                ProbeAdmission.onFirstProbeSucceeded(step);
+            }
         }
     }
 

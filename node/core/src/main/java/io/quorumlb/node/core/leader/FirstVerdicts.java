@@ -37,7 +37,10 @@ final class FirstVerdicts {
         return step.log.cluster().model().presentMembersOf(pool.id()).stream()
                 .flatMap(member -> step.planning.member(member.id(), step.now).undecidedSince().stream())
                 .reduce(MonotonicTime::min)
-                .map(since -> since.plus(WAIT_MAX))
+                // The limit does not run out while members still queue for their first probe.
+                .map(since -> step.probeSchedule.backlog().unprobed().isEmpty()
+                        ? since.plus(WAIT_MAX)
+                        : step.now.plus(WAIT_MAX))
                 .filter(end -> !step.now.reached(end));
     }
 }

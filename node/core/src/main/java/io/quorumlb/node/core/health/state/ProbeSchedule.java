@@ -44,6 +44,11 @@ public record ProbeSchedule(
         return new ProbeSchedule(model, probes, deadlines, backlog, others);
     }
 
+    /** Returns a copy with the given backlog. */
+    public ProbeSchedule withBacklog(ProbeBacklog other) {
+        return new ProbeSchedule(model, probes, deadlines, other, deleted);
+    }
+
     /** Returns the deleted members of a pool that are still probed. */
     public List<Member> deletedOf(int poolId) {
         return deleted.values().stream()
