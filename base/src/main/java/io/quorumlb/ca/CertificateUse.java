@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 public enum CertificateUse {
     NODE("[a-z0-9][a-z0-9-]{0,62}", "a node ID of 1..63 characters from a-z, 0-9 and -, not starting with -"),
     VIEWER,
+    TENANT,
     OPERATOR,
     ADMIN;
 

@@ -4,6 +4,7 @@ import io.quorumlb.net.IpAddress;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 
 /**
@@ -11,8 +12,11 @@ import javax.security.auth.x500.X500Principal;
  *
  * @param name a node ID or a client name
  * @param hosts the sorted addresses and host names of a node; empty for a client
+ * @param selector the label selector of a tenant; empty for all others
  */
-public record Subject(String name, CertificateUse use, List<String> hosts) {
+public record Subject(String name, CertificateUse use, List<String> hosts, String selector) {
+    private static final Pattern SELECTOR_TERM = Pattern.compile("[a-z0-9][a-z0-9._/-]{0,62}=[!-~]{0,63}");
+    private static final int SELECTOR_MAX = 1024;
     private static final Pattern HOST = Pattern.compile(
             "(?=.{1,253}$)([A-Za-z0-9_]([A-Za-z0-9_-]*[A-Za-z0-9])?\\.)*[A-Za-z]([A-Za-z0-9-]*[A-Za-z0-9])?");
     private static final List<String> LOOPBACK_HOSTS = List.of("localhost", "127.0.0.1", "::1");
@@ -31,12 +35,35 @@ public record Subject(String name, CertificateUse use, List<String> hosts) {
             if (!addresses.isEmpty()) {
                 throw new CaException("--address applies only to nodes; omit it with --for " + use.optionValue());
             }
-            return new Subject(name, use, List.of());
+            return new Subject(name, use, List.of(), "");
         }
         var hosts = new TreeSet<String>(LOOPBACK_HOSTS);
         hosts.add(name);
         addresses.stream().map(Subject::host).forEach(hosts::add);
-        return new Subject(name, use, List.copyOf(hosts));
+        return new Subject(name, use, List.copyOf(hosts), "");
+    }
+
+    /**
+     * Returns this subject with a selector.
+     *
+     * @param terms required for a tenant, and empty for all others
+     * @throws CaException if the selector is missing, malformed or not allowed
+     */
+    public Subject confinedTo(String terms) {
+        if (use != CertificateUse.TENANT) {
+            if (!terms.isEmpty()) {
+                throw new CaException(
+                        "--selector cannot confine --for %s; use --for tenant".formatted(use.optionValue()));
+            }
+            return this;
+        }
+        if (terms.length() > SELECTOR_MAX
+                || !Stream.of(terms.split(",", -1)).allMatch(SELECTOR_TERM.asMatchPredicate())) {
+            throw new CaException(
+                    "--for tenant needs --selector with KEY=VALUE labels, for example team=web,stage=test; got '%s'"
+                            .formatted(terms));
+        }
+        return new Subject(name, use, hosts, terms);
     }
 
     private static String host(String text) {
@@ -58,6 +85,8 @@ public record Subject(String name, CertificateUse use, List<String> hosts) {
 
     /** Returns the distinguished name. */
     public X500Principal principal() {
-        return new X500Principal("CN=%s, OU=%s".formatted(name, use.unit()));
+        String confinement =
+                selector.isEmpty() ? "" : ", OU=selector:" + selector.replaceAll("[,=+<>#;\"\\\\]", "\\\\$0");
+        return new X500Principal("CN=%s, OU=%s%s".formatted(name, use.unit(), confinement));
     }
 }

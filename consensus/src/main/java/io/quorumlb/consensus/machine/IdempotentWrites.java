@@ -56,7 +56,8 @@ final class IdempotentWrites {
                             .formatted(RequestCache.COUNT_MAX));
         }
         // Timers start at the time of the write that sets them.
-        ApplyResult applied = StateMachine.dispatch(state.withRequests(requests), write.command(), checkpoint);
+        ApplyResult applied = Confinement.apply(
+                state, write, () -> StateMachine.dispatch(state.withRequests(requests), write.command(), checkpoint));
         return applied.outcome() instanceof Outcome.Done done
                 ? new ApplyResult(applied.state().withRequests(requests.with(origin, done)), done)
                 : new ApplyResult(state, applied.outcome());

@@ -37,6 +37,8 @@ public sealed interface Outcome {
         /** The client's revision precondition failed. */
         CHANGED,
         /** The request cache is full. */
-        TOO_MANY
+        TOO_MANY,
+        /** The command reaches beyond the selector of a tenant. */
+        FORBIDDEN
     }
 }

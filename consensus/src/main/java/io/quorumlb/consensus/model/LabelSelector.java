@@ -3,6 +3,7 @@ package io.quorumlb.consensus.model;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 
 /**
  * Selects the objects whose labels match every term.
@@ -89,6 +90,19 @@ public record LabelSelector(List<Term> terms) {
     /** Returns true if the labels match every term. */
     public boolean matches(Labels labels) {
         return terms.stream().allMatch(term -> matchesTerm(term, labels));
+    }
+
+    /** Returns the selector in the syntax of {@link #parse}. */
+    @Override
+    public String toString() {
+        return terms.stream()
+                .map(term -> switch (term) {
+                    case Term.Equal(String key, String value) -> key + "=" + value;
+                    case Term.Unequal(String key, String value) -> key + "!=" + value;
+                    case Term.Present(String key) -> key;
+                    case Term.Absent(String key) -> "!" + key;
+                })
+                .collect(Collectors.joining(","));
     }
 
     private static boolean matchesTerm(Term term, Labels labels) {

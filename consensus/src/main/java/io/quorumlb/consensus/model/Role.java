@@ -1,13 +1,15 @@
 package io.quorumlb.consensus.model;
 
-/** A caller's permissions. Each role includes those before it. */
+/** A caller's permissions. Each role includes those before it, except that a tenant may delete its own objects. */
 public enum Role {
     /** May read. */
     VIEWER(1, "viewer"),
+    /** May create, change and delete the objects that match its {@link Caller#selector}. */
+    TENANT(2, "tenant"),
     /** May change the configuration. */
-    OPERATOR(2, "operator"),
+    OPERATOR(3, "operator"),
     /** May delete objects that serve clients and make cluster-wide changes. */
-    ADMIN(3, "admin");
+    ADMIN(4, "admin");
 
     private final int level;
     private final String displayName;

@@ -4,6 +4,7 @@ import io.quorumlb.consensus.machine.AuditChange;
 import io.quorumlb.consensus.machine.AuditInfo;
 import io.quorumlb.consensus.machine.WriteRecord;
 import io.quorumlb.consensus.model.Caller;
+import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.proto.v1.AuditRecord;
@@ -24,6 +25,7 @@ public final class AuditCodec {
                 .setCaller(author.caller().name())
                 .setRole(WireEnums.ROLE.toWire(author.caller().role()))
                 .setAddress(author.caller().address())
+                .setSelector(author.caller().selector().toString())
                 .setMethod(author.method())
                 .setObject(author.object())
                 .setRequestId(record.request().value())
@@ -60,7 +62,9 @@ public final class AuditCodec {
                         new Caller(
                                 message.getCaller(),
                                 WireEnums.ROLE.fromWire("snapshot.audit.role", message.getRole()),
-                                message.getAddress()),
+                                message.getAddress(),
+                                WireField.parse(
+                                        "snapshot.audit.selector", message.getSelector(), LabelSelector::parse)),
                         message.getMethod(),
                         message.getObject(),
                         WireField.parse("snapshot.audit.node", message.getNode(), NodeId::new),
@@ -73,6 +77,7 @@ public final class AuditCodec {
         message.setCaller(author.caller().name())
                 .setCallerRole(WireEnums.ROLE.toWire(author.caller().role()))
                 .setCallerAddress(author.caller().address())
+                .setCallerSelector(author.caller().selector().toString())
                 .setMethod(author.method())
                 .setObject(author.object())
                 .setNode(author.node().value())
@@ -87,7 +92,8 @@ public final class AuditCodec {
                 new Caller(
                         message.getCaller(),
                         WireEnums.ROLE.fromWire("origin.caller_role", message.getCallerRole()),
-                        message.getCallerAddress()),
+                        message.getCallerAddress(),
+                        WireField.parse("origin.caller_selector", message.getCallerSelector(), LabelSelector::parse)),
                 message.getMethod(),
                 message.getObject(),
                 WireField.parse("origin.node", message.getNode(), NodeId::new),

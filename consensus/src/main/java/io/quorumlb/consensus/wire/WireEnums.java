@@ -51,8 +51,8 @@ public final class WireEnums {
     /** The health that a hold forces on a member. */
     public static final WireEnum<Health, HeldAs> HELD_AS = WireEnum.of(Health.class, HeldAs.class, "up or down");
 
-    public static final WireEnum<Role, io.quorumlb.proto.v1.Role> ROLE =
-            WireEnum.of(Role.class, io.quorumlb.proto.v1.Role.class, "ROLE_VIEWER, ROLE_OPERATOR or ROLE_ADMIN");
+    public static final WireEnum<Role, io.quorumlb.proto.v1.Role> ROLE = WireEnum.of(
+            Role.class, io.quorumlb.proto.v1.Role.class, "ROLE_VIEWER, ROLE_TENANT, ROLE_OPERATOR or ROLE_ADMIN");
 
     /** Older versions leave this unspecified, which means the function that every switch supports. */
     public static final WireEnum<SlotFunction, io.quorumlb.proto.v1.SlotFunction> SLOT_FUNCTION = WireEnum.withDefault(

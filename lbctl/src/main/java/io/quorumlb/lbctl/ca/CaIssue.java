@@ -39,7 +39,9 @@ import picocli.CommandLine.Option;
             "# Issue a node certificate",
             "lbctl ca issue n1 --for node --address 192.0.2.11",
             "# Issue a client certificate with the operator role",
-            "lbctl ca issue anna --for operator"
+            "lbctl ca issue anna --for operator",
+            "# Confine a client to the objects with a label",
+            "lbctl ca issue deploy --for tenant --selector team=web"
         })
 public final class CaIssue implements SessionCommand {
     @Mixin

@@ -18,7 +18,7 @@ final class SubjectOptions {
             names = "--for",
             required = true,
             paramLabel = "ROLE",
-            description = "Holder of the certificate: node, or a client role (viewer, operator or admin).")
+            description = "Holder of the certificate: node, or a client role (viewer, tenant, operator or admin).")
     private CertificateUse use = CertificateUse.VIEWER;
 
     @Option(
@@ -29,8 +29,14 @@ final class SubjectOptions {
                     "Addresses and host names at which clients reach the node, in addition to NAME and localhost.")
     private List<String> addresses = new ArrayList<>();
 
+    @Option(
+            names = "--selector",
+            paramLabel = "LABELS",
+            description = "With --for tenant: the labels of the objects that it may write, for example team=web.")
+    private String selector = "";
+
     /** Returns the subject. */
     Subject read() {
-        return Subject.of(name, use, addresses);
+        return Subject.of(name, use, addresses).confinedTo(selector);
     }
 }

@@ -156,6 +156,7 @@ final class AuthenticatedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
                 .setCaller(caller.name())
                 .setRole(WireEnums.ROLE.toWire(caller.role()))
                 .setAddress(caller.address())
+                .setSelector(caller.selector().toString())
                 .setMethod(author.method())
                 .setObject(author.object())
                 .setRequestId(PlainText.of(id, REQUEST_ID_MAX))
@@ -188,7 +189,7 @@ final class AuthenticatedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             var author = new AuditInfo(caller, method.getName(), RequestSubject.of(request), self);
             received = Optional.of(new ReceivedRequest(
                     author, required, required == Role.VIEWER ? Optional.empty() : RequestSubject.options(request)));
-            if (!caller.role().covers(required)) {
+            if (!RequiredRole.admits(caller, method, required)) {
                 blocked = true;
                 reject(AccessErrors.denied(caller, method.getName(), required));
                 return;

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A bounded resource with quotas per caller and per role. All viewers together get half, and operators and viewers
- * together three quarters, so that some is always left for an administrator. Thread-safe.
+ * A bounded resource with quotas per caller and per role. All viewers together get half, with tenants five
+ * eighths, and with operators three quarters, so that some is always left for an administrator. Thread-safe.
  */
 final class CallerQuota {
     private final long capacity;
@@ -23,12 +23,13 @@ final class CallerQuota {
 
     /** Returns the quota of one caller with the role. */
     long callerLimit(Role role) {
-        return role == Role.VIEWER ? capacity / 4 : capacity / 2;
+        return role.covers(Role.OPERATOR) ? capacity / 2 : capacity / 4;
     }
 
     private long roleLimit(Role role) {
         return switch (role) {
             case VIEWER -> capacity / 2;
+            case TENANT -> capacity / 8 * 5;
             case OPERATOR -> capacity / 4 * 3;
             case ADMIN -> capacity;
         };

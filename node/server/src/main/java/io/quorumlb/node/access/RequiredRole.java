@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.proto.v1.AccessProto;
@@ -51,6 +52,12 @@ final class RequiredRole {
         return required;
     }
 
+    /** Returns true if the caller may make a call that requires the role. The state machine confines a tenant's write. */
+    static boolean admits(Caller caller, MethodDescriptor method, Role required) {
+        return caller.role().covers(required)
+                || (caller.isConfined() && method.getOptions().getExtension(AccessProto.tenantAllowed));
+    }
+
     /** Returns the role that the wrapped request requires of its own method. */
     private static Role ofWrapped(MethodDescriptor wrapper, LinearizableReadRequest read) {
         for (Object field : read.getAllFields().values()) {
@@ -66,7 +73,7 @@ final class RequiredRole {
     private static Role role(io.quorumlb.proto.v1.Role role) {
         return switch (role) {
             case ROLE_VIEWER, ROLE_OPERATOR -> WireEnums.ROLE.fromWire("required_role", role);
-            case ROLE_ADMIN, ROLE_UNSPECIFIED, UNRECOGNIZED -> Role.ADMIN;
+            case ROLE_ADMIN, ROLE_TENANT, ROLE_UNSPECIFIED, UNRECOGNIZED -> Role.ADMIN;
         };
     }
 }

@@ -1,6 +1,7 @@
 package io.quorumlb.node.access;
 
 import io.quorumlb.consensus.model.Caller;
+import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.net.PlainText;
 import java.nio.charset.StandardCharsets;
@@ -12,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The token file: lines of {@code NAME ROLE SHA256}, where the last field is the token's digest in 64 hexadecimal
- * digits. The file never contains a token. Empty lines and lines that start with # are ignored.
+ * The token file: lines of {@code NAME ROLE SHA256}, where the third field is the token's digest in 64 hexadecimal
+ * digits. A tenant's selector follows as a fourth field. The file never contains a token.
+ * Empty lines and lines that start with # are ignored.
  */
 public final class TokenFile {
     /** The most tokens in a file. */
@@ -25,13 +27,11 @@ public final class TokenFile {
 
     /** One line. */
     private static final class Token {
-        private final String name;
-        private final Role role;
+        private final Caller caller;
         private final byte[] digest;
 
-        Token(String name, Role role, byte[] digest) {
-            this.name = name;
-            this.role = role;
+        Token(Caller caller, byte[] digest) {
+            this.caller = caller;
             this.digest = digest;
         }
     }
@@ -78,14 +78,24 @@ public final class TokenFile {
 
     private static Token token(String line) {
         String[] fields = line.split("\\s+", -1);
-        if (fields.length != 3) {
+        boolean tenant = fields.length > 1 && fields[1].equals(Role.TENANT.displayName());
+        if (fields.length != (tenant ? 4 : 3)) {
             throw new IllegalArgumentException(
-                    "%d fields: expected NAME ROLE SHA256, without spaces inside a field".formatted(fields.length));
+                    "%d fields: expected NAME ROLE SHA256 or NAME tenant SHA256 SELECTOR, without spaces inside a field"
+                            .formatted(fields.length));
         }
         Role role = role(fields[1]);
-        // Checks the name.
-        var caller = new Caller(fields[0], role, "");
-        return new Token(caller.name(), role, digest(fields[2]));
+        LabelSelector selector = tenant ? selector(fields[3]) : LabelSelector.ALL;
+        return new Token(new Caller(fields[0], role, "", selector), digest(fields[2]));
+    }
+
+    private static LabelSelector selector(String text) {
+        try {
+            return LabelSelector.parse(text);
+        } catch (IllegalArgumentException _) {
+            // The parser's message quotes the field, which may hold a token by mistake.
+            throw new IllegalArgumentException("the fourth field is not a selector such as team=web,stage=test");
+        }
     }
 
     private static Role role(String word) {
@@ -95,7 +105,7 @@ public final class TokenFile {
             }
         }
         throw new IllegalArgumentException(
-                "role '%s' is invalid: expected viewer, operator or admin".formatted(PlainText.of(word, 20)));
+                "role '%s' is invalid: expected viewer, tenant, operator or admin".formatted(PlainText.of(word, 20)));
     }
 
     private static byte[] digest(String hex) {
@@ -124,7 +134,8 @@ public final class TokenFile {
                 found = Optional.of(token);
             }
         }
-        return found.map(token -> new Caller(token.name, token.role, address));
+        return found.map(
+                token -> new Caller(token.caller.name(), token.caller.role(), address, token.caller.selector()));
     }
 
     private static byte[] sha256(String text) {

@@ -1,6 +1,7 @@
 package io.quorumlb.node.tls;
 
 import io.quorumlb.consensus.model.Caller;
+import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.net.PlainText;
@@ -18,9 +19,11 @@ import javax.security.auth.x500.X500Principal;
 
 /**
  * Parses a certificate's subject: CN is the name, OU=quorumlb-ROLE a client's role, and OU=quorumlb-node marks a node.
+ * OU=selector:SELECTOR confines a tenant.
  */
 public final class CertificateSubject {
     private static final String ROLE_PREFIX = "quorumlb-";
+    private static final String SELECTOR_PREFIX = "selector:";
     private static final String NODE = "quorumlb-node";
 
     private final String subject;
@@ -46,7 +49,7 @@ public final class CertificateSubject {
     public static Caller of(X509Certificate certificate, String address) {
         var read = new CertificateSubject(certificate);
         Role role = read.role();
-        return new Caller(read.name(), role, address);
+        return new Caller(read.name(), role, address, read.selector());
     }
 
     /**
@@ -75,10 +78,22 @@ public final class CertificateSubject {
                 .flatMap(Optional::stream)
                 .toList();
         if (roles.size() != 1) {
-            throw invalid("has %d roles: expected one OU of quorumlb-viewer, quorumlb-operator and quorumlb-admin"
-                    .formatted(roles.size()));
+            throw invalid(
+                    "has %d roles: expected one OU of quorumlb-viewer, quorumlb-tenant, quorumlb-operator and quorumlb-admin"
+                            .formatted(roles.size()));
         }
         return roles.getFirst();
+    }
+
+    private LabelSelector selector() {
+        List<String> selectors =
+                units.stream().filter(unit -> unit.startsWith(SELECTOR_PREFIX)).toList();
+        if (selectors.size() > 1) {
+            throw invalid("has %d selectors: expected one OU with all terms".formatted(selectors.size()));
+        }
+        return selectors.isEmpty()
+                ? LabelSelector.ALL
+                : LabelSelector.parse(selectors.getFirst().substring(SELECTOR_PREFIX.length()));
     }
 
     private void collect(Rdn rdn) throws NamingException {

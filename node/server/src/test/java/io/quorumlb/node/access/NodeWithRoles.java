@@ -35,10 +35,11 @@ import org.junit.jupiter.api.function.Executable;
 
 /**
  * A node that serves TLS, with client certificates for the viewer vera, the operator otto and the admin anna, and the
- * token {@link #TOKEN} for the viewer {@code dashboard}.
+ * token {@link #TOKEN} for the viewer {@code dashboard}. {@link #TENANT_TOKEN} is confined to {@code team=a}.
  */
 final class NodeWithRoles implements AutoCloseable {
     static final String TOKEN = "look";
+    static final String TENANT_TOKEN = "confined";
     static final CreateSegmentRequest SEGMENT = CreateSegmentRequest.newBuilder()
             .setSegment(Segment.newBuilder().setName("p2").setPrefix("10.20.0.0/24"))
             .build();
@@ -58,7 +59,9 @@ final class NodeWithRoles implements AutoCloseable {
                 .issue("operator", "CN=otto, OU=quorumlb-operator")
                 .issue("admin", "CN=anna, OU=quorumlb-admin");
         install("one");
-        Files.writeString(directory.resolve("tokens"), "dashboard viewer %s\n".formatted(sha256(TOKEN)));
+        Files.writeString(
+                directory.resolve("tokens"),
+                "dashboard viewer %s\ntina tenant %s team=a\n".formatted(sha256(TOKEN), sha256(TENANT_TOKEN)));
         node = new SecuredNode(new AccessSettings.Secured(
                 directory.resolve("node.crt"),
                 directory.resolve("node.key"),

@@ -131,6 +131,11 @@ final class ApiSchema {
         return name(method.getOptions().getExtension(AccessProto.requiredRole));
     }
 
+    /** Returns the required role, and the tenant if it may call the method too. */
+    static String roles(MethodDescriptor method) {
+        return role(method) + (method.getOptions().getExtension(AccessProto.tenantAllowed) ? " or tenant" : "");
+    }
+
     private static String name(Role role) {
         return role.name().substring("ROLE_".length()).toLowerCase(Locale.ROOT);
     }

@@ -53,12 +53,12 @@ final class RpcReference {
                 .sorted(Comparator.comparing(MethodDescriptor::getName))
                 .toList();
         table("RPC", "Role", "Summary");
-        methods.forEach(method -> row(link(method), ApiSchema.role(method), schema.summary(method)));
+        methods.forEach(method -> row(link(method), ApiSchema.roles(method), schema.summary(method)));
         for (MethodDescriptor method : methods) {
             heading("###", method);
             paragraph("Role: %s. Request: %s. Response: %s%s."
                     .formatted(
-                            ApiSchema.role(method),
+                            ApiSchema.roles(method),
                             link(method.getInputType()),
                             method.isServerStreaming() ? "a stream of " : "",
                             link(method.getOutputType())));

@@ -122,6 +122,11 @@ public final class SecuredNode implements AutoCloseable {
         var _ = inner.commit(new Command.SetFeatureLevel(1));
     }
 
+    /** Commits a feature level. */
+    public void raiseFeatureLevel(int level) {
+        var _ = inner.commit(new Command.SetFeatureLevel(level));
+    }
+
     /** What it has refused. */
     List<AuditRecord> refused() {
         return access.rejectedCalls();

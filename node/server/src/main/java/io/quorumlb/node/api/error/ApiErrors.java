@@ -68,6 +68,7 @@ public final class ApiErrors {
             case ALREADY_EXISTS -> Code.ALREADY_EXISTS;
             case IN_USE, STALE, LIMIT -> Code.FAILED_PRECONDITION;
             case CHANGED -> Code.ABORTED;
+            case FORBIDDEN -> Code.PERMISSION_DENIED;
             case TOO_MANY -> Code.RESOURCE_EXHAUSTED;
         };
         ErrorInfo info = ErrorInfo.newBuilder()

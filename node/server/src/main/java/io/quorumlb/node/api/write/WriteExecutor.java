@@ -183,7 +183,7 @@ public final class WriteExecutor {
 
     private static boolean dependsOnState(StatusRuntimeException rejection) {
         return switch (rejection.getStatus().getCode()) {
-            case INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS, FAILED_PRECONDITION, ABORTED -> true;
+            case INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS, FAILED_PRECONDITION, ABORTED, PERMISSION_DENIED -> true;
             default -> false;
         };
     }

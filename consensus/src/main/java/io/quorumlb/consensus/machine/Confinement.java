@@ -1,0 +1,230 @@
+package io.quorumlb.consensus.machine;
+
+import io.quorumlb.consensus.machine.Outcome.Cause;
+import io.quorumlb.consensus.machine.Outcome.Rejected;
+import io.quorumlb.consensus.model.Caller;
+import io.quorumlb.consensus.model.ConfigObject;
+import io.quorumlb.consensus.model.IdMap;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.LoadBalancer;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.net.IpAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Confines one write of a tenant to the objects that its selector matches. The check is part of applying the log entry,
+ * so no other write can come between it and the commit.
+ *
+ * <p>It covers the objects that the command names, and then the difference that the command made, which includes
+ * indirect changes. Commands and object kinds that this class does not list are forbidden.
+ */
+final class Confinement {
+    private record Kind(ObjectKind kind, Function<Model, IdMap<? extends ConfigObject>> objects) {}
+
+    private static final List<Kind> WRITABLE = List.of(
+            new Kind(ObjectKind.POOL, Model::pools),
+            new Kind(ObjectKind.MEMBER, Model::members),
+            new Kind(ObjectKind.LOAD_BALANCER, Model::loadBalancers),
+            new Kind(ObjectKind.LISTENER, Model::listeners));
+
+    private final Caller tenant;
+    private final Model before;
+
+    // These two keep the check of a large batch linear.
+    private final SortedMap<Integer, SortedSet<String>> foreignMembersByPool = new TreeMap<>();
+    private final SortedSet<IpAddress> checkedVips = new TreeSet<>();
+
+    private Confinement(Caller tenant, Model before) {
+        this.tenant = tenant;
+        this.before = before;
+    }
+
+    /**
+     * Returns the result of a write, or a rejection if its caller is a tenant that may not make it.
+     *
+     * @param unconfined applies the write's command to the state
+     */
+    static ApplyResult apply(ClusterState state, Command.Requested write, Supplier<ApplyResult> unconfined) {
+        Optional<Caller> tenant = write.origin().author().map(AuditInfo::caller).filter(Caller::isConfined);
+        if (tenant.isEmpty()) {
+            return unconfined.get();
+        }
+        var confinement = new Confinement(tenant.get(), state.model());
+        Optional<Rejected> forbidden = confinement.checkCommand(write.command());
+        if (forbidden.isPresent()) {
+            return new ApplyResult(state, forbidden.get());
+        }
+        ApplyResult applied = unconfined.get();
+        return first(
+                        WRITABLE.stream(),
+                        kind -> confinement.checkChanges(kind, applied.state().model()))
+                .map(rejection -> new ApplyResult(state, rejection))
+                .orElse(applied);
+    }
+
+    private Optional<Rejected> checkCommand(Command command) {
+        return switch (command) {
+            case Command.Batch batch ->
+                first(Stream.<Command>concat(batch.parts().stream(), batch.timers().stream()), this::checkCommand);
+            case Command.Edit edit -> checkTarget(ObjectRef.of(edit));
+            case Command.Timed timed ->
+                checkTarget(new ObjectRef(ObjectKind.MEMBER, timed.pool() + "/" + timed.member()));
+            case Command.CompactPool(String pool, int _) -> checkTarget(new ObjectRef(ObjectKind.POOL, pool));
+            case Command.OverrideGuards(String pool, var _) -> checkTarget(new ObjectRef(ObjectKind.POOL, pool));
+            default -> forbid("", "cannot make cluster-wide changes: ask an operator");
+        };
+    }
+
+    private Optional<Rejected> checkTarget(ObjectRef target) {
+        if (WRITABLE.stream().noneMatch(writable -> writable.kind() == target.kind())) {
+            return forbid(
+                    target.toString(),
+                    "cannot change %s: ask an operator".formatted(target.kind().plural()));
+        }
+        boolean foreign = target.kind() == ObjectKind.MEMBER
+                ? before.pool(target.pool())
+                        .filter(pool -> isForeign(pool) || foreignMembers(pool).contains(target.name()))
+                        .isPresent()
+                : before.object(target.kind(), target.name())
+                        .filter(this::isForeign)
+                        .isPresent();
+        return foreign ? forbidChange(target) : Optional.empty();
+    }
+
+    private SortedSet<String> foreignMembers(Pool pool) {
+        return foreignMembersByPool.computeIfAbsent(
+                pool.id(),
+                id -> before.presentMembersOf(id).stream()
+                        .filter(this::isForeign)
+                        .map(member -> name(before, member))
+                        .collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    private Optional<Rejected> checkChanges(Kind kind, Model after) {
+        IdMap<ConfigObject> old = objects(kind, before);
+        IdMap<ConfigObject> next = objects(kind, after);
+        return first(
+                next.changedSince(old).stream(),
+                id -> live(old, id)
+                        .flatMap(object -> checkOld(kind.kind(), object))
+                        .or(() -> live(next, id).flatMap(object -> checkNew(kind.kind(), object, after))));
+    }
+
+    private Optional<Rejected> checkOld(ObjectKind kind, ConfigObject object) {
+        boolean inForeignPool = object instanceof Member member
+                && before.pools().find(member.poolId()).filter(this::isForeign).isPresent();
+        return inForeignPool || isForeign(object)
+                ? forbidChange(new ObjectRef(kind, name(before, object)))
+                : Optional.empty();
+    }
+
+    private Optional<Rejected> checkNew(ObjectKind kind, ConfigObject object, Model after) {
+        var path = new ObjectRef(kind, name(after, object));
+        if (isForeign(object)) {
+            return forbid(
+                    path + ".labels",
+                    "cannot give %s the labels {%s}: add those of the selector"
+                            .formatted(path, object.meta().labels()));
+        }
+        if (object instanceof Member member
+                && !member.staticMac().equals(before.members().find(member.id()).flatMap(Member::staticMac))) {
+            return forbid(
+                    path + ".static_mac",
+                    "cannot change the static MAC address of %s, which applies to that host in all pools: ask an operator"
+                            .formatted(path));
+        }
+        return first(
+                related(object, after),
+                other -> after.object(other.kind(), other.name())
+                        .filter(this::isForeign)
+                        .flatMap(_ -> forbid(
+                                path.toString(),
+                                "cannot write %s, which %s %s outside the selector: use objects and VIPs of your own"
+                                        .formatted(
+                                                path,
+                                                other.kind() == ObjectKind.LISTENER ? "shares a VIP with" : "refers to",
+                                                other))));
+    }
+
+    /** Returns the objects that an object uses, or whose traffic it can take. Segments are shared by all callers. */
+    private Stream<ObjectRef> related(ConfigObject object, Model model) {
+        return switch (object) {
+            case Pool pool -> pool.follow().stream().map(source -> new ObjectRef(ObjectKind.POOL, source.name()));
+            case Member member -> pool(model, member.poolId());
+            case LoadBalancer loadBalancer ->
+                loadBalancer.vips().stream().flatMap(vip -> uncheckedListeners(model, vip));
+            case Listener listener ->
+                Stream.of(
+                                pool(model, listener.poolId()),
+                                named(ObjectKind.POOL, listener.fallback()),
+                                named(ObjectKind.LOAD_BALANCER, listener.loadBalancer()),
+                                uncheckedListeners(model, listener.vip()))
+                        .flatMap(Function.identity());
+            default -> Stream.empty();
+        };
+    }
+
+    private Stream<ObjectRef> uncheckedListeners(Model model, IpAddress vip) {
+        return checkedVips.add(vip)
+                ? model.listenersOn(vip).stream().map(listener -> new ObjectRef(ObjectKind.LISTENER, listener.name()))
+                : Stream.empty();
+    }
+
+    private static Stream<ObjectRef> pool(Model model, int id) {
+        return named(ObjectKind.POOL, model.pools().find(id).map(Pool::name));
+    }
+
+    private static Stream<ObjectRef> named(ObjectKind kind, Optional<String> name) {
+        return name.stream().map(present -> new ObjectRef(kind, present));
+    }
+
+    private boolean isForeign(ConfigObject object) {
+        return !tenant.selector().matches(object.meta().labels());
+    }
+
+    private Optional<Rejected> forbidChange(ObjectRef object) {
+        return forbid(
+                object.toString(),
+                "cannot change or delete %s, because %s lacks those labels: leave it out, or ask an operator to relabel it"
+                        .formatted(object, object.kind() == ObjectKind.MEMBER ? "it or its pool" : "it"));
+    }
+
+    private Optional<Rejected> forbid(String field, String problem) {
+        return Optional.of(new Rejected(
+                Cause.FORBIDDEN,
+                field,
+                "'%s' is confined to %s and %s".formatted(tenant.name(), tenant.selector(), problem)));
+    }
+
+    private static String name(Model model, ConfigObject object) {
+        return object instanceof Member member
+                ? model.pools().find(member.poolId()).map(Pool::name).orElse("") + "/" + member.name()
+                : object.name();
+    }
+
+    /** A retired member is already deleted; only its pool's table still lists it. */
+    private static Optional<ConfigObject> live(IdMap<ConfigObject> objects, int id) {
+        return objects.find(id).filter(object -> !(object instanceof Member member && member.retired()));
+    }
+
+    @SuppressWarnings("unchecked") // The map is immutable.
+    private static IdMap<ConfigObject> objects(Kind kind, Model model) {
+        return (IdMap<ConfigObject>) kind.objects().apply(model);
+    }
+
+    private static <T> Optional<Rejected> first(Stream<T> items, Function<T, Optional<Rejected>> check) {
+        return items.map(check).flatMap(Optional::stream).findFirst();
+    }
+}

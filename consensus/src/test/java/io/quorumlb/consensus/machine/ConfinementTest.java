@@ -1,0 +1,92 @@
+package io.quorumlb.consensus.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.model.Caller;
+import io.quorumlb.consensus.model.ConfigObject;
+import io.quorumlb.consensus.model.LabelSelector;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.RequestId;
+import io.quorumlb.consensus.model.Role;
+import io.quorumlb.consensus.wire.EntryCodec;
+import io.quorumlb.consensus.wire.FeatureLevels;
+import io.quorumlb.consensus.wire.SnapshotCodec;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Lets tenants try every command of random histories. */
+@Tag("slow")
+class ConfinementTest {
+    private static final List<LabelSelector> SELECTORS = Stream.of(
+                    "key0=value 0", "key1=value 1", "key2=value 2", "key0=value 1")
+            .map(LabelSelector::parse)
+            .toList();
+
+    @Test
+    void noCommandChangesAnythingOutsideTheSelector() {
+        int changes = 0;
+        for (long seed = 0; seed < 30; seed++) {
+            var commands = new RandomCommands(seed);
+            ClusterState state = ClusterState.empty().withFeatureLevel(2);
+            for (int step = 0; step < 300; step++) {
+                Command command = commands.next(state);
+                for (LabelSelector selector : SELECTORS) {
+                    Command write = asTenant(selector, command);
+                    ClusterState after = StateMachine.apply(state, write).state();
+                    assertEquals(outside(selector, state), outside(selector, after), write::toString);
+                    if (after.revision() != state.revision()) {
+                        changes++;
+                        assertEquals(write, EntryCodec.fromWire(EntryCodec.toWire(write)));
+                        assertEquals(
+                                after.requests(),
+                                SnapshotCodec.fromWire(SnapshotCodec.toWire(after))
+                                        .requests());
+                    }
+                }
+                state = StateMachine.apply(state, command).state();
+            }
+        }
+        assertTrue(changes > 50, "tenants made only %d changes".formatted(changes));
+    }
+
+    @Test
+    void writeNeedsTheLevelAtWhichEveryNodeChecksIt() {
+        Command write = asTenant(SELECTORS.getFirst(), new Command.DeletePool("web"));
+        assertEquals(2, FeatureLevels.unmetLevel(write, 1).orElseThrow());
+    }
+
+    private static Command asTenant(LabelSelector selector, Command command) {
+        var author = new AuditInfo(new Caller("tina", Role.TENANT, "", selector), "Apply", "", new NodeId("n1"));
+        return new Command.Requested(
+                new Origin(
+                        new RequestId("tenant"),
+                        "content",
+                        0,
+                        OptionalLong.empty(),
+                        OptionalLong.empty(),
+                        Optional.of(author)),
+                command instanceof Command.Requested write ? write.command() : command);
+    }
+
+    private static List<Object> outside(LabelSelector selector, ClusterState state) {
+        Model model = state.model();
+        List<ConfigObject> foreign = Stream.of(model.pools(), model.members(), model.listeners(), model.loadBalancers())
+                .<ConfigObject>flatMap(objects -> objects.values().stream())
+                .filter(object -> !(object instanceof Member member && member.retired()))
+                .filter(object -> !selector.matches(object.meta().labels()))
+                .toList();
+        List<List<Member>> inForeignPools = model.pools().values().stream()
+                .filter(foreign::contains)
+                .map(pool -> model.membersOf(pool.id()))
+                .toList();
+        return List.of(
+                foreign, inForeignPools, model.segments(), state.nodes(), state.featureLevel(), state.connectionTag());
+    }
+}
