@@ -121,6 +121,7 @@ declare namespace Api {
     observations: MemberObservation[];
     heldDown: string;
     keepsConnections: boolean;
+    reportedWeight?: number;
     timers?: Timers;
   }
   interface Members {

@@ -18,6 +18,7 @@ import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.ListenerWayChange;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
+import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.revision.Configuration;
 import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.consensus.revision.Revision;
@@ -189,6 +190,16 @@ public record ClusterState(
     /** Returns true if a member receives traffic when healthy: it is enabled, has a weight and is not held down. */
     public boolean acceptsTraffic(Member member) {
         return member.acceptsTraffic() && !heldHealth(member.id()).equals(Optional.of(Health.DOWN));
+    }
+
+    /** Returns true if the member {@linkplain #acceptsTraffic accepts traffic} and has not drained itself by reporting weight 0. */
+    public boolean wantsTraffic(Member member) {
+        return acceptsTraffic(member) && !reportedWeights(member.poolId()).drains(member.id());
+    }
+
+    /** Returns the reported weights of a pool's current generation. */
+    public ReportedWeights reportedWeights(int poolId) {
+        return generation(poolId).map(PoolGeneration::reportedWeights).orElse(ReportedWeights.NONE);
     }
 
     /**

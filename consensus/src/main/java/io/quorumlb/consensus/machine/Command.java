@@ -25,6 +25,7 @@ import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.maglev.Digest;
@@ -322,6 +323,7 @@ public sealed interface Command {
      * @param remembered the connections of the handover that the switches already track
      * @param atMillis the time of the proposal, in milliseconds since 1970; 0 if unspecified
      * @param retention the members whose connections are kept or released by exception from this generation on
+     * @param reportedWeights the weights that the members report, which the effective weights already reflect
      */
     @RecordBuilder
     record CommitGeneration(
@@ -338,7 +340,8 @@ public sealed interface Command {
             long handoverFrom,
             Remembered remembered,
             long atMillis,
-            Retention retention)
+            Retention retention,
+            ReportedWeights reportedWeights)
             implements Command, CommandCommitGenerationBuilder.With {
         /** The member set that the table is built from. */
         public enum Basis {
@@ -377,7 +380,8 @@ public sealed interface Command {
                     last.handoverFrom(),
                     last.remembered(),
                     0,
-                    Retention.NONE);
+                    Retention.NONE,
+                    last.reportedWeights());
         }
     }
 

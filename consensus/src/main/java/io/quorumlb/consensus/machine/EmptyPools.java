@@ -74,7 +74,7 @@ final class EmptyPools {
     /** Caps the threshold at the number of members that can become eligible. */
     private static long requiredMembers(ClusterState state, Pool pool) {
         long enabled = state.model().membersOf(pool.id()).stream()
-                .filter(state::acceptsTraffic)
+                .filter(state::wantsTraffic)
                 .filter(member -> member.ceiling() > 0)
                 .count();
         return Math.min(pool.minEligible(), enabled);

@@ -150,7 +150,8 @@ final class GenerationCommits {
                                 commit.retention(),
                                 members,
                                 settings,
-                                state.deletedMembers(pool.id()).keySet()));
+                                state.deletedMembers(pool.id()).keySet()),
+                commit.reportedWeights());
         // A monitor that was set after the plan has not been tried.
         boolean sameMonitor = planned.pools().find(pool.id()).map(Pool::monitor).equals(Optional.of(pool.monitor()));
         ClusterState configured = pool.monitorUntried()

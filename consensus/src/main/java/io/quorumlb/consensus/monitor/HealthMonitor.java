@@ -62,6 +62,12 @@ public record HealthMonitor(
         return new HealthMonitor(check, port, interval, timeout, rise, fall, fastInterval, other);
     }
 
+    /** Returns true if members report their weight to the probes. */
+    public boolean readsWeight() {
+        return check instanceof MonitorCheck.Http http
+                && !http.expected().weightHeader().isEmpty();
+    }
+
     /** Returns the address and port to probe: the member's address, with the monitor's port if it has one. */
     public MemberKey probeTarget(MemberKey member) {
         return port.isEmpty() ? member : new MemberKey(member.address(), port.getAsInt());

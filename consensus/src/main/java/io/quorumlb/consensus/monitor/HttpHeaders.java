@@ -84,7 +84,7 @@ public record HttpHeaders(SortedMap<String, String> values) {
         return RESERVED.stream().anyMatch(name::equalsIgnoreCase);
     }
 
-    private static boolean isTokenChar(int c) {
+    static boolean isTokenChar(int c) {
         return (c >= 'a' && c <= 'z')
                 || (c >= 'A' && c <= 'Z')
                 || (c >= '0' && c <= '9')

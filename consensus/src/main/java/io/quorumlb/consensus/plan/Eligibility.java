@@ -35,7 +35,10 @@ final class Eligibility {
         this.pool = pool;
         this.current = current;
         this.view = view;
-        this.candidates = configured.stream().filter(state::acceptsTraffic).toList();
+        this.candidates = configured.stream()
+                .filter(state::acceptsTraffic)
+                .filter(member -> !view.reportedWeights().drains(member.id()))
+                .toList();
         candidates.stream()
                 .filter(member -> state.heldHealth(member.id()).equals(Optional.of(Health.UP)))
                 .forEach(member -> heldUp.add(member.id()));

@@ -36,7 +36,9 @@ public enum EligibilityReason {
     /** An operator holds the member down. */
     HELD_DOWN,
     /** An operator holds the member up. */
-    HELD_UP;
+    HELD_UP,
+    /** The member reports weight 0 to its health check. */
+    REPORTS_ZERO;
 
     /**
      * Returns a member's current eligibility reason.
@@ -57,6 +59,9 @@ public enum EligibilityReason {
         }
         if (member.ceiling() == 0) {
             return CEILING_ZERO;
+        }
+        if (view.reportedWeights().drains(member.id())) {
+            return REPORTS_ZERO;
         }
         return Eligibility.of(
                         state, pool, state.generation(pool.id()), state.model().membersOf(pool.id()), view)

@@ -6,10 +6,12 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
+import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.maglev.TableMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Builds the readable reason of a generation. */
 final class GenerationReasons {
@@ -25,9 +27,23 @@ final class GenerationReasons {
         for (TableMember member : next) {
             Optional<TableMember> before = current.flatMap(generation -> generation.member(member.id()));
             Member configured = state.model().members().get(member.id());
-            if (configured != null && !before.equals(Optional.of(member))) {
-                boolean kept =
-                        decision.retention().kept().contains(member.id()) && !RetentionRules.isDrained(configured);
+            if (configured == null) {
+                continue;
+            }
+            ReportedWeights old = state.reportedWeights(configured.poolId());
+            OptionalInt reported = view.reportedWeights().of(member.id());
+            if (!reported.equals(old.of(member.id()))
+                    && (reported.isPresent() || view.verdict(member.id()) instanceof Verdict.Up)) {
+                changes.add(configured.name()
+                        + (reported.isPresent()
+                                ? " reports weight " + reported.getAsInt()
+                                : " takes its configured weight"));
+            }
+            boolean byReports = before.equals(Optional.of(scaled(configured, old)))
+                    && member.equals(scaled(configured, view.reportedWeights()));
+            if (!byReports && !before.equals(Optional.of(member))) {
+                boolean kept = decision.retention().kept().contains(member.id())
+                        && !RetentionRules.isDrained(configured, view.reportedWeights());
                 changes.add(
                         change(state, configured, before, member, view) + (kept ? " with its connections kept" : ""));
             }
@@ -38,6 +54,11 @@ final class GenerationReasons {
                 .forEach(before -> changes.add(before.key() + " removed"));
         changes.addAll(decision.reasons());
         return changes.isEmpty() ? "pool changed" : NameLists.join(changes);
+    }
+
+    private static TableMember scaled(Member member, ReportedWeights reported) {
+        return new TableMember(
+                member.id(), member.key(), member.weight(), reported.scale(member.id(), member.ceiling()));
     }
 
     private static String change(
@@ -91,6 +112,9 @@ final class GenerationReasons {
         }
         if (configured.ceiling() == 0) {
             return " ramped to 0";
+        }
+        if (view.reportedWeights().drains(configured.id())) {
+            return " drains";
         }
         if (state.heldHealth(configured.id()).equals(Optional.of(Health.DOWN))) {
             return " held down by an operator";

@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.TableMember;
@@ -33,11 +34,15 @@ public final class Planner {
     private final PoolView view;
     private final Optional<PoolGeneration> current;
     private final List<Member> configured;
+    private final ReportedWeights reported;
+    private final ReportedWeights reportedBefore;
 
     private Planner(ClusterState state, Pool pool, PoolView view) {
         this.state = state;
         this.pool = pool;
         this.view = view;
+        this.reported = view.reportedWeights();
+        this.reportedBefore = state.reportedWeights(pool.id());
         this.current = state.generation(pool.id());
         this.configured = state.model().membersOf(pool.id());
     }
@@ -90,14 +95,15 @@ public final class Planner {
             return new Plan.Keep();
         }
         Eligibility.Result eligibility = Eligibility.of(state, pool, current, configured, view);
-        List<TableMember> next = overConfigured(eligibility.eligible());
+        List<TableMember> next = overConfigured(eligibility.eligible(), reported);
         // A generation marks the start and end of panic mode even if the table is unchanged, because members admitted
-        // by panic are not healthy. The end of a monitor's trial also needs a generation.
-        boolean forced = eligibility.panic() != inPanic() || eligibility.monitorTried();
+        // by panic are not healthy. So do the end of a monitor's trial and new reported weights.
+        boolean forced =
+                eligibility.panic() != inPanic() || eligibility.monitorTried() || !reported.equals(reportedBefore);
         if (isCurrent(next) && !forced) {
             return eligibility.holds().isEmpty() ? new Plan.Keep() : new Plan.Held(eligibility.holds());
         }
-        List<TableMember> configuredOnly = overConfigured(eligibleBefore());
+        List<TableMember> configuredOnly = overConfigured(eligibleBefore(), reportedBefore);
         boolean configurationChanged = !isCurrent(configuredOnly);
         if (tooSoon() && !configurationChanged) {
             return new Plan.Held(with(eligibility.holds(), interval()));
@@ -191,27 +197,39 @@ public final class Planner {
         if (present.isEmpty()) {
             return at(before, 0);
         }
+        int ceiling = Math.min(before.weight(), present.get().ceiling());
         if (state.acceptsTraffic(present.get())) {
-            int ceiling = Math.min(before.weight(), present.get().ceiling());
-            int inside = before.effectiveWeight() > 0 ? before.effectiveWeight() : ceiling;
+            int inside =
+                    before.effectiveWeight() > 0 ? rescaled(before, ceiling) : reported.scale(before.id(), ceiling);
             return at(before, in.contains(before.id()) ? inside : 0);
         }
         boolean down = view.verdict(before.id()) instanceof Verdict.Down
                 && !view.disputed().contains(before.id());
-        return at(before, down ? 0 : before.effectiveWeight());
+        return at(before, down ? 0 : rescaled(before, ceiling));
+    }
+
+    /** Applies new reported weights to a member of the current generation. Only a member in a ramp takes its new ceiling. */
+    private int rescaled(TableMember before, int ceiling) {
+        if (before.effectiveWeight() == 0 || reported.equals(reportedBefore)) {
+            return before.effectiveWeight();
+        }
+        boolean ramping = ceiling > 0 && before.effectiveWeight() < reportedBefore.scale(before.id(), before.weight());
+        return reported.scale(before.id(), ramping ? ceiling : before.weight());
     }
 
     private static TableMember at(TableMember member, int effective) {
         return new TableMember(member.id(), member.key(), member.weight(), effective);
     }
 
-    private List<TableMember> overConfigured(SortedSet<Integer> in) {
+    private List<TableMember> overConfigured(SortedSet<Integer> in, ReportedWeights weights) {
         return configured.stream()
                 .map(member -> new TableMember(
                         member.id(),
                         member.key(),
                         member.weight(),
-                        state.acceptsTraffic(member) && in.contains(member.id()) ? member.ceiling() : 0))
+                        state.acceptsTraffic(member) && in.contains(member.id())
+                                ? weights.scale(member.id(), member.ceiling())
+                                : 0))
                 .toList();
     }
 
@@ -250,6 +268,7 @@ public final class Planner {
             boolean fell = !in
                     && before.contains(member.id())
                     && configuredAs != null
+                    && !reported.drains(member.id())
                     && ((state.acceptsTraffic(configuredAs) && configuredAs.ceiling() > 0)
                             || view.verdict(member.id()) instanceof Verdict.Down);
             if ((rose && !view.admitted().contains(member.id())) || fell) {
@@ -306,7 +325,8 @@ public final class Planner {
                 handoverFrom,
                 Remembered.NOTHING,
                 0,
-                decision.retention());
+                decision.retention(),
+                reported);
         return new Plan.Commit(command, change.movement(), byHealth, holds);
     }
 

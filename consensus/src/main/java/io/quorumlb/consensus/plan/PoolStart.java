@@ -62,7 +62,8 @@ public record PoolStart(PoolGeneration first, boolean servedBefore) {
 
     private static boolean isComplete(PoolGeneration generation) {
         return generation.members().stream()
-                .filter(member -> member.effectiveWeight() == 0)
+                .filter(member -> member.effectiveWeight() == 0
+                        && !generation.reportedWeights().drains(member.id()))
                 .map(member -> generation.settings().members().get(member.id()))
                 .noneMatch(setting -> setting != null && setting.admin() == AdminState.ENABLED && setting.weight() > 0);
     }

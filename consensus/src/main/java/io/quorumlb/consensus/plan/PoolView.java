@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.plan;
 
+import io.quorumlb.consensus.pool.ReportedWeights;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -19,6 +20,7 @@ import java.util.TreeSet;
  * @param unreachable the members whose host is {@linkplain Verdicts#unreachable unreachable}
  * @param deleted the deleted members that keep their connections and are still probed
  * @param phase the time-dependent restriction on planning
+ * @param reportedWeights the reported weights for the next generation, after voting and damping
  */
 public record PoolView(
         SortedMap<Integer, Verdict> verdicts,
@@ -30,7 +32,8 @@ public record PoolView(
         SortedSet<Integer> admitted,
         SortedSet<Integer> unreachable,
         SortedSet<Integer> deleted,
-        Phase phase) {
+        Phase phase,
+        ReportedWeights reportedWeights) {
     /** The time-dependent restriction on planning. */
     public enum Phase {
         /** No restriction. */
@@ -69,7 +72,8 @@ public record PoolView(
                 admitted,
                 unreachable,
                 deleted,
-                other);
+                other,
+                reportedWeights);
     }
 
     Verdict verdict(int member) {

@@ -6,6 +6,7 @@ import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.Forwarding;
@@ -69,16 +70,16 @@ public final class RetentionRules {
     /** Returns true if a member is out of traffic because of its health, and the switches keep its connections. */
     public static boolean keepsAfterFailure(ClusterState state, Member member) {
         boolean tracksAll = state.model().forwardingOf(member.poolId()) == Forwarding.SOURCE_NAT;
-        return !isDrained(member)
+        return !isDrained(member, state.reportedWeights(member.poolId()))
                 && state.generation(member.poolId())
                         .filter(current -> current.retention().kept().contains(member.id()))
                         .filter(_ -> tracksAll || state.isInHandover(member.poolId()))
                         .isPresent();
     }
 
-    /** Returns true if an operator has taken the member out of traffic, other than by a hold. */
-    static boolean isDrained(Member member) {
-        return !member.acceptsTraffic() || member.ceiling() == 0;
+    /** Returns true if the member reports weight 0, or an operator has taken it out other than by a hold. */
+    static boolean isDrained(Member member, ReportedWeights reported) {
+        return !member.acceptsTraffic() || member.ceiling() == 0 || reported.drains(member.id());
     }
 
     private void decide(PoolGeneration current, List<TableMember> next) {
@@ -110,7 +111,8 @@ public final class RetentionRules {
         boolean leaves = current.serves(member.id());
         boolean heldDown = state.heldHealth(member.id()).equals(Optional.of(Health.DOWN));
         boolean drains = !heldDown && drainsOnFailure(state, pool);
-        if (isDrained(member) || drains) {
+        boolean drained = isDrained(member, view.reportedWeights());
+        if (drained || drains) {
             Optional<String> reason = releaseReason(member.id(), failsCheck(member.id()));
             if (reason.isPresent()) {
                 release(member.id(), member.name(), reason.get());
@@ -120,7 +122,7 @@ public final class RetentionRules {
                 // Includes a drained member, which an operator may enable again while it fails its check.
                 kept.add(member.id());
             }
-            if (leaves && !isDrained(member) && state.usesConnectionTable(pool.id())) {
+            if (leaves && !drained && state.usesConnectionTable(pool.id())) {
                 failed.add(member.id());
             } else if (failsCheck(member.id())) {
                 releaseFlows(current, member.id(), member.name());

@@ -68,7 +68,8 @@ public record UpgradePlan(
                 begins ? current.number() : current.handoverFrom(),
                 Remembered.NOTHING,
                 0,
-                Retention.NONE);
+                Retention.NONE,
+                current.reportedWeights());
         if (state.usesConnectionTable(current.poolId())) {
             // The handover keeps the larger slot count, so every slot has its own previous owner.
             SortedMap<Integer, Integer> kept = new TreeMap<>();
@@ -93,7 +94,8 @@ public record UpgradePlan(
                 command.handoverFrom(),
                 command.remembered(),
                 0,
-                current.retention()));
+                current.retention(),
+                current.reportedWeights()));
         SortedMap<Integer, Integer> kept = new TreeMap<>();
         SortedMap<Integer, Integer> broken = new TreeMap<>();
         SlotTable keepers = connectionOwners(generations).spread(resolution);

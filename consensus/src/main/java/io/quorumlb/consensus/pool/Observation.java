@@ -2,6 +2,7 @@ package io.quorumlb.consensus.pool;
 
 import io.quorumlb.consensus.model.NodeId;
 import java.time.Duration;
+import java.util.OptionalInt;
 
 /**
  * One node's view of one member, as currently known on this node.
@@ -17,6 +18,7 @@ import java.time.Duration;
  * @param detail the readable probe result that caused the current health or suspicion, for example {@code 200 in 2 ms}
  *     or {@code timeout after 500 ms}
  * @param hostUnreachable true if the member is down and its host has stopped responding to anything
+ * @param reportedWeight the weight that the member reported to the last successful probe
  */
 public record Observation(
         NodeId observer,
@@ -25,12 +27,13 @@ public record Observation(
         Suspicion suspicion,
         Duration age,
         String detail,
-        boolean hostUnreachable) {
+        boolean hostUnreachable,
+        OptionalInt reportedWeight) {
     /** The detail prefix of an observation that is based only on the absence of a response. */
     public static final String WEAK = "weak: ";
 
     /** Returns a copy with the given age. */
     public Observation withAge(Duration other) {
-        return new Observation(observer, memberId, health, suspicion, other, detail, hostUnreachable);
+        return new Observation(observer, memberId, health, suspicion, other, detail, hostUnreachable, reportedWeight);
     }
 }

@@ -29,6 +29,7 @@ import java.util.Optional;
  * @param remembered the connections of the handover that the switches already track
  * @param committedMillis the time of the leader's proposal, in milliseconds since 1970; 0 if unspecified
  * @param retention the members whose connections are kept or released by exception
+ * @param reportedWeights the weights that the members report, which the effective weights already reflect
  */
 @RecordBuilder
 public record PoolGeneration(
@@ -46,7 +47,8 @@ public record PoolGeneration(
         long handoverFrom,
         Remembered remembered,
         long committedMillis,
-        Retention retention)
+        Retention retention,
+        ReportedWeights reportedWeights)
         implements PoolGenerationBuilder.With {
     /** Sorts the members. */
     public PoolGeneration {
@@ -78,7 +80,9 @@ public record PoolGeneration(
 
     /** Returns true if a member that is not deleted keeps its connections while it is outside the table. */
     public boolean isDraining(int id) {
-        return (settings.isDrained(id) || retention.kept().contains(id))
+        return (settings.isDrained(id)
+                        || (reportedWeights.drains(id) && !settings.isDeleted(id))
+                        || retention.kept().contains(id))
                 && !retention.released().contains(id);
     }
 

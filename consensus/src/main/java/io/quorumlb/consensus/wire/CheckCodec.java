@@ -44,7 +44,8 @@ final class CheckCodec {
     private static void fill(HealthMonitor.Builder message, MonitorCheck.Http http) {
         message.setPath(http.request().path())
                 .putAllHeaders(http.request().headers().values())
-                .setExpectBody(http.expected().body());
+                .setExpectBody(http.expected().body())
+                .setWeightHeader(http.expected().weightHeader());
         if (http.request().method() != HttpMethod.GET) {
             message.setMethod(WireEnums.HTTP_METHOD.toWire(http.request().method()));
         }
@@ -93,7 +94,8 @@ final class CheckCodec {
                                 ? StatusCodes.SUCCESS
                                 : WireField.parse(
                                         "monitor.expect_status", message.getExpectStatus(), StatusCodes::parse),
-                        message.getExpectBody()),
+                        message.getExpectBody(),
+                        message.getWeightHeader()),
                 tls);
     }
 }

@@ -60,6 +60,7 @@ final class CheckFields {
                     HealthMonitor.METHOD_FIELD_NUMBER,
                     HealthMonitor.HEADERS_FIELD_NUMBER,
                     HealthMonitor.EXPECT_STATUS_FIELD_NUMBER,
+                    HealthMonitor.WEIGHT_HEADER_FIELD_NUMBER,
                     HealthMonitor.EXPECT_BODY_FIELD_NUMBER -> Optional.of(ProbeKind.HTTP);
             case HealthMonitor.PAYLOAD_FIELD_NUMBER,
                     HealthMonitor.EXPECT_FIELD_NUMBER,

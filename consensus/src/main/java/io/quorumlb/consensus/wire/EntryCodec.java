@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.proto.v1.AssignGateways;
 import io.quorumlb.proto.v1.Batch;
@@ -349,6 +350,7 @@ public final class EntryCodec {
                 .setHandoverFrom(commit.handoverFrom())
                 .setRemembered(WireEnums.REMEMBERED.toWire(commit.remembered()))
                 .setAtMillis(commit.atMillis())
+                .putAllReportedWeights(commit.reportedWeights().byMember())
                 .addAllKeptMembers(commit.retention().kept())
                 .addAllReleasedMembers(commit.retention().released())
                 .addAllFailedMembers(commit.retention().failed());
@@ -373,9 +375,8 @@ public final class EntryCodec {
                 WireEnums.REMEMBERED.fromWire("commit_generation.remembered", message.getRemembered()),
                 message.getAtMillis(),
                 Retention.of(
-                        message.getKeptMembersList(),
-                        message.getReleasedMembersList(),
-                        message.getFailedMembersList()));
+                        message.getKeptMembersList(), message.getReleasedMembersList(), message.getFailedMembersList()),
+                new ReportedWeights(new TreeMap<>(message.getReportedWeightsMap())));
     }
 
     /** Parses the entry again, which is several times cheaper than visiting its fields by reflection. */

@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.SlotHashing;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
+import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.TableMember;
@@ -208,6 +209,7 @@ public final class SnapshotCodec {
                 .setHandoverFrom(generation.handoverFrom())
                 .setRemembered(WireEnums.REMEMBERED.toWire(generation.remembered()))
                 .setCommittedMillis(generation.committedMillis())
+                .putAllReportedWeights(generation.reportedWeights().byMember())
                 .addAllKeptMembers(generation.retention().kept())
                 .addAllReleasedMembers(generation.retention().released())
                 .addAllFailedMembers(generation.retention().failed());
@@ -252,8 +254,7 @@ public final class SnapshotCodec {
                 WireEnums.REMEMBERED.fromWire("snapshot.generations.remembered", message.getRemembered()),
                 message.getCommittedMillis(),
                 Retention.of(
-                        message.getKeptMembersList(),
-                        message.getReleasedMembersList(),
-                        message.getFailedMembersList()));
+                        message.getKeptMembersList(), message.getReleasedMembersList(), message.getFailedMembersList()),
+                new ReportedWeights(new TreeMap<>(message.getReportedWeightsMap())));
     }
 }

@@ -42,7 +42,8 @@ final class RandomChecks {
                 new HttpProbeRequest(method, "/health/" + random.nextInt(9), new HttpHeaders(headers)),
                 new ExpectedHttpResponse(
                         StatusCodes.parse("204,%d-%d".formatted(first, random.nextInt(first, 600))),
-                        method == HttpMethod.HEAD ? "" : "ready " + random.nextInt(9)),
+                        method == HttpMethod.HEAD ? "" : "ready " + random.nextInt(9),
+                        first % 3 == 0 ? "X-Weight" : ""),
                 tls);
     }
 

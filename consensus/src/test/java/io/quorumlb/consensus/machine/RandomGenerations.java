@@ -7,6 +7,7 @@ import io.quorumlb.consensus.pool.Evidence;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.PoolDefinition;
@@ -51,7 +52,8 @@ final class RandomGenerations {
                 state.featureLevel() > 1
                         ? Retention.of(
                                 weights.keySet(), weights.headMap(pool + 2).keySet())
-                        : Retention.NONE);
+                        : Retention.NONE,
+                state.featureLevel() > 1 ? new ReportedWeights(weights.tailMap(pool + 2)) : ReportedWeights.NONE);
     }
 
     private Basis footing(ClusterState state, int pool) {

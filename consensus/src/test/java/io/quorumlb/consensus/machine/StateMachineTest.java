@@ -17,6 +17,7 @@ import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.HashAlgoVersion;
@@ -309,7 +310,8 @@ class StateMachineTest {
                                 0,
                                 Remembered.NOTHING,
                                 0,
-                                Retention.NONE)
+                                Retention.NONE,
+                                ReportedWeights.NONE)
                         .withSettings(new PoolSettings(new TreeMap<>(Map.of(
                                 1, new PoolSettings.MemberSettings(1, AdminState.ENABLED, 1),
                                 2, new PoolSettings.MemberSettings(1, AdminState.ENABLED, 1))))),

@@ -15,6 +15,7 @@ import io.quorumlb.consensus.plan.PoolView;
 import io.quorumlb.consensus.plan.Verdict;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.HashAlgoVersion;
@@ -92,12 +93,24 @@ public final class TestObjects {
                 0,
                 Remembered.NOTHING,
                 0,
-                Retention.NONE);
+                Retention.NONE,
+                ReportedWeights.NONE);
     }
 
     /** Returns the view of somebody who remembers nothing: only the verdicts count, and nobody disputes them. */
     public static PoolView view(SortedMap<Integer, Verdict> verdicts) {
         var none = new TreeSet<Integer>();
-        return new PoolView(verdicts, none, none, none, none, new TreeMap<>(), none, none, none, PoolView.Phase.FREE);
+        return new PoolView(
+                verdicts,
+                none,
+                none,
+                none,
+                none,
+                new TreeMap<>(),
+                none,
+                none,
+                none,
+                PoolView.Phase.FREE,
+                ReportedWeights.NONE);
     }
 }

@@ -18,6 +18,7 @@ import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.TableMember;
@@ -112,7 +113,17 @@ final class PoolFixture {
 
     PoolView view() {
         return new PoolView(
-                verdicts, disputed, young, lastSeenDown, flapping, recentlyDown, letIn, unreachable, deleted, moment);
+                verdicts,
+                disputed,
+                young,
+                lastSeenDown,
+                flapping,
+                recentlyDown,
+                letIn,
+                unreachable,
+                deleted,
+                moment,
+                ReportedWeights.NONE);
     }
 
     Plan plan() {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -40,7 +41,7 @@ class VerdictsTest {
     }
 
     private static Observation seen(int node, Health health, Duration age) {
-        return new Observation(new NodeId("n" + node), 1, health, Suspicion.NONE, age, "", false);
+        return new Observation(new NodeId("n" + node), 1, health, Suspicion.NONE, age, "", false, OptionalInt.empty());
     }
 
     private static Verdict ofThree(Observation... observations) {
@@ -49,8 +50,8 @@ class VerdictsTest {
 
     @Test
     void unreachableNeedsAMajorityOfAllVotersAndNoneThatSeesTheMemberUp() {
-        var one = new Observation(new NodeId("n1"), 1, Health.DOWN, Suspicion.NONE, NOW, "", true);
-        var two = new Observation(new NodeId("n2"), 1, Health.DOWN, Suspicion.NONE, NOW, "", true);
+        var one = new Observation(new NodeId("n1"), 1, Health.DOWN, Suspicion.NONE, NOW, "", true, OptionalInt.empty());
+        var two = new Observation(new NodeId("n2"), 1, Health.DOWN, Suspicion.NONE, NOW, "", true, OptionalInt.empty());
         assertTrue(Verdicts.unreachable(List.of(one, two, seen(3, Health.DOWN, NOW)), nodes(3)));
         assertFalse(Verdicts.unreachable(List.of(one, two, seen(3, Health.UP, NOW)), nodes(3)));
         assertFalse(Verdicts.unreachable(List.of(one, two), nodes(4)));

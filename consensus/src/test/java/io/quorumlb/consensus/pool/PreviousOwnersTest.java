@@ -74,7 +74,8 @@ class PreviousOwnersTest {
                 handoverFrom,
                 remembered,
                 0,
-                Retention.NONE));
+                Retention.NONE,
+                ReportedWeights.NONE));
         return built;
     }
 

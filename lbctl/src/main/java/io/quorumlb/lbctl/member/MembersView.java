@@ -45,7 +45,9 @@ public final class MembersView implements View<ListMembersResponse> {
                     Cell.of(member.getAddress()),
                     Cell.of(member.getSegment()),
                     Cell.of(member.getWeight()),
-                    page.width() == Page.Width.WIDE ? effective(status) : Cell.of(status.getEffectiveWeight()),
+                    page.width() == Page.Width.WIDE || status.getHeldDown().isEmpty()
+                            ? effective(status)
+                            : Cell.of(status.getEffectiveWeight()),
                     member.getAdmin() == AdminState.ADMIN_STATE_DRAINED ? admin.withTone(Cell.Tone.WARNING) : admin,
                     Cell.of(status.getSlots()),
                     health(status.getObservationsList()),
@@ -99,8 +101,11 @@ public final class MembersView implements View<ListMembersResponse> {
         }
     }
 
-    /** Returns the member's effective weight and, if it is held down, the reason. */
+    /** Returns the member's effective weight, with the reason if it is held down or reports a weight. */
     static Cell effective(MemberStatus status) {
+        if (status.hasReportedWeight() && status.getHeldDown().isEmpty()) {
+            return Cell.of("%d (reports %d)".formatted(status.getEffectiveWeight(), status.getReportedWeight()));
+        }
         return status.getHeldDown().isEmpty()
                 ? Cell.of(status.getEffectiveWeight())
                 : new Cell(

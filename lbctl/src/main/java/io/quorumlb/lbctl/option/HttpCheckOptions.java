@@ -46,9 +46,17 @@ final class HttpCheckOptions {
                     + " Default: empty, which accepts any body.")
     private Optional<String> body = Optional.empty();
 
+    @Option(
+            names = "--weight-header",
+            paramLabel = "NAME",
+            description = "Response header in which a member reports its weight, 0..1000 (HTTP and HTTPS)."
+                    + " 0 drains the member. Default: empty, which reads no weight.")
+    private Optional<String> weightHeader = Optional.empty();
+
     /** Returns true if the user has given any of these options. */
     boolean isSpecified() {
-        return !headers.isEmpty() || Stream.of(path, method, status, body).anyMatch(Optional::isPresent);
+        return !headers.isEmpty()
+                || Stream.of(path, method, status, body, weightHeader).anyMatch(Optional::isPresent);
     }
 
     /**
@@ -62,6 +70,7 @@ final class HttpCheckOptions {
         headers.forEach(header -> applyTo(monitor, header));
         status.ifPresent(monitor::setExpectStatus);
         body.ifPresent(monitor::setExpectBody);
+        weightHeader.ifPresent(monitor::setWeightHeader);
     }
 
     private static void applyTo(HealthMonitor.Builder monitor, String header) {

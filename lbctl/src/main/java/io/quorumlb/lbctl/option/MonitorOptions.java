@@ -168,7 +168,12 @@ public final class MonitorOptions {
     private static void changeType(HealthMonitor.Builder monitor, MonitorType newType) {
         monitor.setType(newType).clearPayload().clearExpect().clearSilenceUp().clearService();
         if (newType != MonitorType.MONITOR_TYPE_HTTP && newType != MonitorType.MONITOR_TYPE_HTTPS) {
-            monitor.clearPath().clearMethod().clearHeaders().clearExpectStatus().clearExpectBody();
+            monitor.clearPath()
+                    .clearMethod()
+                    .clearHeaders()
+                    .clearExpectStatus()
+                    .clearExpectBody()
+                    .clearWeightHeader();
         } else if (monitor.getPath().isEmpty()) {
             monitor.setPath("/");
         }

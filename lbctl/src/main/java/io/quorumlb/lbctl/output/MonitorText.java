@@ -35,6 +35,9 @@ public final class MonitorText {
         if (!monitor.getExpectBody().isEmpty()) {
             parts.add("expects \"%s\"".formatted(monitor.getExpectBody()));
         }
+        if (!monitor.getWeightHeader().isEmpty()) {
+            parts.add("weight from " + monitor.getWeightHeader());
+        }
         tls(monitor).ifPresent(parts::add);
         if (!monitor.getPayload().isEmpty()) {
             parts.add(text(monitor.getPayload()));

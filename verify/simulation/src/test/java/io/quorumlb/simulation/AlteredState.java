@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.TableMember;
 import java.util.ArrayList;
@@ -113,6 +114,7 @@ final class AlteredState {
                 command.handoverFrom(),
                 command.remembered(),
                 0,
-                command.retention());
+                command.retention(),
+                ReportedWeights.NONE);
     }
 }

@@ -101,7 +101,9 @@ final class ConvergenceCheck {
                     .flatMap(current -> current.member(member.id()))
                     .map(TableMember::effectiveWeight)
                     .orElse(-1);
-            int wanted = latest.acceptsTraffic(member) && !dead.contains(member.name()) ? member.ceiling() : 0;
+            int wanted = latest.acceptsTraffic(member) && !dead.contains(member.name())
+                    ? world.weights.expected(latest, member)
+                    : 0;
             if (effective != wanted) {
                 wrong.add("%s has effective weight %d, expected %d".formatted(member.name(), effective, wanted));
             }

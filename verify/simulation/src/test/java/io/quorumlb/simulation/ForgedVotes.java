@@ -16,6 +16,7 @@ import io.quorumlb.node.core.state.NodeEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -73,7 +74,8 @@ final class ForgedVotes {
                         seen.suspicion(),
                         Duration.ZERO,
                         "forged",
-                        seen.hostUnreachable());
+                        seen.hostUnreachable(),
+                        OptionalInt.empty());
                 entries.add(new RecordEntry(
                         new EntryKey(EntryKey.MEMBER, seen.memberId()),
                         beat.version() + entries.size() + 1,

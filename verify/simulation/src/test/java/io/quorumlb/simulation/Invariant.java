@@ -22,6 +22,8 @@ enum Invariant {
      * Health changes a member's eligibility only if a majority of all voters has fresh, consecutive results that agree.
      */
     VERDICT_BY_MAJORITY,
+    /** A serving member's reported weight changes only as far as a majority of all voters has read it. */
+    WEIGHT_BY_MAJORITY,
     /** A single dissenting observer causes no generation. */
     BLIND_OBSERVER_CHANGES_NOTHING,
     /** A node that cannot reach the members that the others reach leaves service. */

@@ -211,6 +211,7 @@ final class InvariantChecker {
         for (NodeEvent event : events) {
             if (event instanceof NodeEvent.ProbeFinished(int member, long number, var result)) {
                 book.ended(node, member, number, result.success());
+                world.weights.onResult(node, member, result);
                 if (!result.hostResponded()) {
                     retention.onSilence(node, member);
                 }
@@ -224,6 +225,7 @@ final class InvariantChecker {
             book.started(node, target.memberId(), target.number());
         } else if (effect instanceof NodeEffect.Propose(Command.CommitGeneration command)) {
             verdicts.proposed(node, command);
+            world.weights.proposed(node, command, verdicts.oldest());
             retention.proposed(node, command);
             upgrades.proposed(node, command);
         } else if (effect instanceof NodeEffect.ChangeSwitch(var delta)) {

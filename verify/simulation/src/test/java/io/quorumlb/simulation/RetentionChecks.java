@@ -49,11 +49,12 @@ final class RetentionChecks {
         state.generation(command.poolId()).map(PoolGeneration::eligible).orElse(List.of()).stream()
                 .map(TableMember::id)
                 .filter(id -> command.effectiveWeights().getOrDefault(id, 0) == 0 && isEnabled(state, id))
-                .filter(id -> !command.retention().kept().contains(id))
+                .filter(id -> !command.retention().kept().contains(id)
+                        && !command.reportedWeights().drains(id))
                 .forEach(losing::add);
         for (int id : losing) {
             boolean heldDown = state.heldHealth(id).equals(Optional.of(Health.DOWN));
-            if (!isEnabled(state, id) || (drains && !heldDown)) {
+            if (!isEnabled(state, id) || command.reportedWeights().drains(id) || (drains && !heldDown)) {
                 requireSilence(leader, id, command);
             }
         }

@@ -162,7 +162,11 @@ final class SimEffectPerformer {
                 new NodeEvent.ProbeFinished(
                         target.memberId(),
                         target.number(),
-                        new ProbeResult(found.success(), found.detail(), found.hostResponded())));
+                        new ProbeResult(
+                                found.success(),
+                                found.detail(),
+                                found.hostResponded(),
+                                world.weights.read(node.id, host, target.monitor()))));
     }
 
     /** Stations answer at once, if the switch lets the question and the answer through. */

@@ -177,6 +177,7 @@ final class Simulation {
         configureAndConverge(scenario.configuration());
         traffic.start(CONNECTIONS_MANY);
         scenario.startChanges();
+        world.weights.plan(world.settings.faults());
         ownership.planMoves(world.settings.faults());
         nemesis.plan(world.settings.faults());
         world.run(world.settings.faults());
@@ -278,6 +279,7 @@ final class Simulation {
                 traffic.start(CONNECTIONS_FEW);
             }
             operators.work();
+            world.weights.plan(world.settings.faults());
             ownership.planMoves(world.settings.faults());
         } else {
             world.checks.forbidGenerations();

@@ -33,7 +33,10 @@ final class VerdictChecks {
         }
         for (Member member : state.model().membersOf(command.poolId())) {
             boolean held = state.heldHealth(member.id()).isPresent();
-            if (held || !member.acceptsTraffic() || member.ceiling() == 0) {
+            if (held
+                    || !member.acceptsTraffic()
+                    || member.ceiling() == 0
+                    || command.reportedWeights().drains(member.id())) {
                 continue;
             }
             boolean before = state.generation(command.poolId())

@@ -28,6 +28,7 @@ final class World {
     final SimNetwork gossip;
     final SimNetwork logLinks;
     final MemberHosts hosts;
+    final ReportingHosts weights;
     final BugInjector mischief;
     final SimLog log;
     final InvariantChecker checks;
@@ -45,6 +46,7 @@ final class World {
         this.gossip = new SimNetwork(dice.fork("gossip"));
         this.logLinks = new SimNetwork(dice.fork("log links"));
         this.hosts = new MemberHosts(dice.fork("hosts"));
+        this.weights = new ReportingHosts(this, new SeededRandom(settings.seed()).fork("reported weights"));
         this.mischief = new BugInjector(this, planted);
         this.log = new SimLog(this, dice.fork("log"));
         this.checks = new InvariantChecker(this);

@@ -9,6 +9,7 @@ import io.quorumlb.consensus.monitor.HttpHeaders;
 import io.quorumlb.consensus.monitor.HttpMethod;
 import io.quorumlb.consensus.monitor.HttpProbeRequest;
 import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.consensus.monitor.StatusCodes;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.net.EmptyPolicy;
 import java.time.Duration;
@@ -279,6 +280,48 @@ record WorldSettings(
                 usual.syncMax);
     }
 
+    /** Returns a world whose members report weights: with connections for odd seeds, else with any faults. */
+    static WorldSettings withReportedWeights(long seed, int nodes) {
+        WorldSettings usual =
+                seed % 2 == 1 && nodes <= VOTERS_MAX ? withConnections(seed, nodes) : withNonVoters(seed, nodes);
+        return usual.checkedBy(new MonitorCheck.Http(
+                new HttpProbeRequest(HttpMethod.GET, "/health", HttpHeaders.NONE),
+                new ExpectedHttpResponse(StatusCodes.SUCCESS, "", "X-Weight"),
+                Optional.empty()));
+    }
+
+    /** Returns the same world with a check that no earlier release has. */
+    private WorldSettings checkedBy(MonitorCheck check) {
+        return new WorldSettings(
+                seed,
+                nodes,
+                members,
+                algorithm,
+                slots,
+                new HealthMonitor(
+                        check,
+                        monitor.port(),
+                        monitor.interval(),
+                        monitor.timeout(),
+                        monitor.rise(),
+                        monitor.fall(),
+                        monitor.fastInterval()),
+                guards,
+                tick,
+                electionMin,
+                electionMax,
+                faults,
+                kind == Kind.CONNECTIONS ? kind : Kind.ANYTHING,
+                whenEmpty,
+                minEligible,
+                0,
+                oldLevel,
+                load,
+                network,
+                voters,
+                syncMax);
+    }
+
     /** Returns the fixed world of {@link LoadMeasurement}: eight members in two segments, probed every second. */
     static WorldSettings measured(int nodes, int voters) {
         return new WorldSettings(
@@ -306,6 +349,9 @@ record WorldSettings(
 
     /** Returns the value of {@code --profile} that draws this world. */
     String profile() {
+        if (monitor.readsWeight()) {
+            return "weights";
+        }
         if (kind == Kind.CONNECTIONS) {
             return "connections";
         }

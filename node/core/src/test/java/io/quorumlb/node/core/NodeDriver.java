@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -64,6 +65,8 @@ public final class NodeDriver {
 
     /** Members that take this node's probes and never answer: they fail at the timeout. */
     final SortedSet<Integer> silent = new TreeSet<>();
+    /** The weights that members report to this node's probes. */
+    final SortedMap<Integer, OptionalInt> weights = new TreeMap<>();
 
     /** How long a probe of a member takes that answers; none is at once. */
     final SortedMap<Integer, Duration> latency = new TreeMap<>();
@@ -270,7 +273,10 @@ public final class NodeDriver {
         }
         boolean answers = answering.contains(member) && !silent.contains(member);
         var event = new NodeEvent.ProbeFinished(
-                member, target.number(), new ProbeResult(answers, "probe", !silent.contains(member)));
+                member,
+                target.number(),
+                new ProbeResult(
+                        answers, "probe", !silent.contains(member), weights.getOrDefault(member, OptionalInt.empty())));
         Duration takes =
                 silent.contains(member) ? target.monitor().timeout() : latency.getOrDefault(member, Duration.ZERO);
         if (takes.isZero()) {

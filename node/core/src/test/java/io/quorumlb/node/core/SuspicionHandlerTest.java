@@ -25,6 +25,7 @@ import io.quorumlb.node.core.time.TokenBucket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -174,7 +175,14 @@ class SuspicionHandlerTest {
         Heartbeat last = held.latest().orElseThrow().heartbeat();
         long version = known.version() + 1;
         var forged = new Observation(
-                ClusterFixture.N3, ClusterFixture.BE1, Health.UP, suspicion, Duration.ZERO, "forged", false);
+                ClusterFixture.N3,
+                ClusterFixture.BE1,
+                Health.UP,
+                suspicion,
+                Duration.ZERO,
+                "forged",
+                false,
+                OptionalInt.empty());
         var entry = RecordEntry.own(
                 EntryKey.member(ClusterFixture.BE1),
                 version,

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 
 /** Sends an HTTP check's request over HTTP/2 and reads as much of the response as the result needs. */
@@ -14,32 +15,34 @@ final class Http2Probe implements Http2Call.Listener {
     private static final int FINAL_MIN = 200;
 
     private final BodySearch search;
+    private final String weightHeader;
+    private List<String> weights = List.of();
     private int status;
 
-    private Http2Probe(String expectedText) {
-        this.search = new BodySearch(expectedText);
+    private Http2Probe(ExpectedHttpResponse expected) {
+        this.search = new BodySearch(expected.body());
+        this.weightHeader = expected.weightHeader().toLowerCase(Locale.ROOT);
     }
 
     static ProbeResult run(ProbeStream stream, ProbeTarget target, MonitorCheck.Http check, Deadline deadline)
             throws IOException {
         ExpectedHttpResponse expectation = check.expected();
         var call = new Http2Call(stream, "HTTP/2", headers(target, check), new byte[0]);
-        var response = new Http2Probe(expectation.body());
+        var response = new Http2Probe(expectation);
         while (response.status < FINAL_MIN) {
             if (call.hasEnded()) {
                 throw new ProbeFailure("HTTP/2 response without a status");
             }
             call.read(response);
         }
-        String detail = "%d in %d ms".formatted(response.status, deadline.elapsedMillis());
-        boolean expected = expectation.statuses().contains(response.status);
-        if (!expected || expectation.body().isEmpty()) {
-            return new ProbeResult(expected, detail);
+        var head = new HttpResult(expectation, response.status, response.weights, deadline);
+        if (!head.needsBody()) {
+            return head.withoutBody();
         }
         while (response.search.needsMore() && !call.hasEnded()) {
             call.read(response);
         }
-        return response.search.result(detail);
+        return head.withBody(response.search);
     }
 
     private static Http2Headers headers(ProbeTarget target, MonitorCheck.Http check) {
@@ -62,6 +65,11 @@ final class Http2Probe implements Http2Call.Listener {
 
     @Override
     public void headers(Http2Headers headers) {
+        if (status < FINAL_MIN && !weightHeader.isEmpty()) {
+            weights = headers.getAll(weightHeader).stream()
+                    .map(CharSequence::toString)
+                    .toList();
+        }
         status = headers.getInt(Http2Headers.PseudoHeaderName.STATUS.value(), status);
     }
 

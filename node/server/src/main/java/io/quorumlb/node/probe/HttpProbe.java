@@ -9,6 +9,7 @@ import io.quorumlb.node.core.health.state.ProbeTarget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Sends an HTTP check's request over HTTP/1.1 and reads as much of the response as the result needs. */
@@ -54,21 +55,24 @@ final class HttpProbe {
             ProbeStream stream, MonitorCheck.Http check, int code, byte[] received, Deadline deadline)
             throws IOException {
         ExpectedHttpResponse expectation = check.expected();
-        String detail = "%d in %d ms".formatted(code, deadline.elapsedMillis());
-        if (!expectation.statuses().contains(code)) {
-            if (code == VERSION_NOT_SUPPORTED) {
-                throw new ProbeFailure(ProbeFailure.Kind.WANTS_HTTP_2, detail);
-            }
-            boolean wantsTls =
-                    check.tls().isEmpty() && code == BAD_REQUEST && WrongProtocol.demandsTls(received, received.length);
-            return Prober.failed(wantsTls ? detail + ": " + WrongProtocol.TLS : detail);
+        var response = new Http1Response(stream, received);
+        String header = expectation.weightHeader();
+        var head = new HttpResult(expectation, code, header.isEmpty() ? List.of() : response.header(header), deadline);
+        if (head.needsBody()) {
+            var search = new BodySearch(expectation.body());
+            response.search(code, search);
+            return head.withBody(search);
         }
-        if (expectation.body().isEmpty()) {
-            return new ProbeResult(true, detail);
+        ProbeResult result = head.withoutBody();
+        if (result.success()) {
+            return result;
         }
-        var search = new BodySearch(expectation.body());
-        Http1Body.search(stream, code, received, search);
-        return search.result(detail);
+        if (code == VERSION_NOT_SUPPORTED) {
+            throw new ProbeFailure(ProbeFailure.Kind.WANTS_HTTP_2, result.detail());
+        }
+        boolean wantsTls =
+                check.tls().isEmpty() && code == BAD_REQUEST && WrongProtocol.demandsTls(received, received.length);
+        return wantsTls ? Prober.failed(result.detail() + ": " + WrongProtocol.TLS) : result;
     }
 
     private static String request(ProbeTarget target, MonitorCheck.Http check) {

@@ -1,5 +1,6 @@
 package io.quorumlb.node.probe;
 
+import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
@@ -47,7 +48,7 @@ final class VipProbe {
         this.check = check;
     }
 
-    /** Returns the first failure, or else the first local error, or else the weakest success. */
+    /** Returns the first failure, or else the first local error, or else the success with the least evidence or weight. */
     ProbeAttempt<ProbeResult> run() {
         List<CompletableFuture<ProbeAttempt<ProbeResult>>> probes = target.vips().stream()
                 .map(vip -> CompletableFuture.supplyAsync(() -> probe(target.at(vip)), THREADS))
@@ -62,7 +63,8 @@ final class VipProbe {
         return switch (attempt) {
             case ProbeAttempt.Sent<ProbeResult>(var result) when !result.success() -> 0;
             case ProbeAttempt.NotSent<ProbeResult> _ -> 1;
-            case ProbeAttempt.Sent<ProbeResult>(var result) -> result.weak() ? 2 : 3;
+            case ProbeAttempt.Sent<ProbeResult>(var result) ->
+                result.weak() ? 2 : 3 + result.reportedWeight().orElse(TableMember.WEIGHT_MAX + 1);
         };
     }
 

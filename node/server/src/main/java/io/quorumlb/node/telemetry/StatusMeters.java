@@ -104,6 +104,12 @@ final class StatusMeters {
                 "1 if the member should receive traffic, 0 if it is drained or held down",
                 tags,
                 flag(member.desired()));
+        member.reportedWeight()
+                .ifPresent(weight -> meters.gauge(
+                        "quorumlb.member.reported.weight",
+                        "The committed weight that the member reports to its health check",
+                        tags,
+                        weight));
         changeTimeGauge("quorumlb.member.changed.seconds", "the member's serving state", tags, member.sinceMillis());
         if (!member.desired() && !member.serving()) {
             meters.gauge(

@@ -33,6 +33,8 @@ public final class EligibilityText {
                         .orElse("drained by an operator: takes no traffic until it is enabled");
             case WEIGHT_ZERO -> "weight is 0: takes no traffic";
             case CEILING_ZERO -> "ceiling is 0: takes no traffic until the ceiling is raised";
+            case REPORTS_ZERO ->
+                "reports weight 0 to its health check: takes no new connections, and keeps its established ones";
             case MAJORITY_UP -> "a majority of all nodes sees it up: takes traffic";
             case MAJORITY_DOWN -> "a majority of all nodes sees it down: takes no traffic";
             case NO_MAJORITY -> "no majority for up or down: keeps its committed state";

@@ -9,6 +9,7 @@ import io.quorumlb.maglev.TableMember;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.proto.v1.ObservationRecord;
 import java.time.Duration;
+import java.util.OptionalInt;
 
 /**
  * Converts health observations.
@@ -24,8 +25,9 @@ public final class ObservationCodec {
     private ObservationCodec() {}
 
     static ObservationRecord toWire(EntryContent.OfMember entry) {
-        return ObservationRecord.newBuilder()
-                .setHealth(WireEnums.HEALTH.toWire(entry.seen().health()))
+        var message = ObservationRecord.newBuilder();
+        entry.seen().reportedWeight().ifPresent(message::setReportedWeight);
+        return message.setHealth(WireEnums.HEALTH.toWire(entry.seen().health()))
                 .setDetail(entry.seen().detail())
                 .setSuspicion(SUSPICION.toWire(entry.seen().suspicion()))
                 .setHostUnreachable(entry.seen().hostUnreachable())
@@ -44,7 +46,11 @@ public final class ObservationCodec {
                 SUSPICION.value(message.getSuspicion()).orElse(Suspicion.NONE),
                 Duration.ZERO,
                 message.getDetail(),
-                message.getHostUnreachable());
+                message.getHostUnreachable(),
+                message.hasReportedWeight()
+                        ? OptionalInt.of(WireField.number(
+                                "observation.reported_weight", message.getReportedWeight(), 0, TableMember.WEIGHT_MAX))
+                        : OptionalInt.empty());
         return new EntryContent.OfMember(observation, WireField.duration(message.getIntervalMillis()));
     }
 

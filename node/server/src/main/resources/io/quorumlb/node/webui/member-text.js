@@ -7,7 +7,8 @@ import { duration, enumLabel } from './format.js';
  */
 export function memberReason(status) {
   const kept = status.keepsConnections ? 'keeps its connections' : '';
-  const reasons = [...timerReasons(status.timers), configured(status), healthReason(status), kept].filter((text) => text !== '');
+  const reported = status.reportedWeight === 0 ? 'reports weight 0' : '';
+  const reasons = [...timerReasons(status.timers), configured(status), reported, healthReason(status), kept].filter((text) => text !== '');
   return reasons.length === 0 && status.effectiveWeight === 0 ? unexplained(status) : reasons.join('; ');
 }
 

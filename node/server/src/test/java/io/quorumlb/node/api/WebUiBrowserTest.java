@@ -38,6 +38,7 @@ import io.quorumlb.proto.v1.Site;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -299,7 +300,15 @@ class WebUiBrowserTest {
 
     private static EntryContent seen(int member, Health health, String detail) {
         return new EntryContent.OfMember(
-                new Observation(StandaloneNode.N2, member, health, Suspicion.NONE, Duration.ZERO, detail, false),
+                new Observation(
+                        StandaloneNode.N2,
+                        member,
+                        health,
+                        Suspicion.NONE,
+                        Duration.ZERO,
+                        detail,
+                        false,
+                        OptionalInt.empty()),
                 INTERVAL);
     }
 

@@ -140,4 +140,33 @@ class HttpProbeTest {
             assertTrue(result.detail().endsWith("the port expects TLS, not plain text"), result.detail());
         }
     }
+
+    /** kube-proxy responds 503 with weight 0 if it has no local pod, and with its pod count if it is unhealthy itself. */
+    @ParameterizedTest
+    @CsvSource({
+        "200, X-Weight: 3, true, 3, with weight 3",
+        "503, x-weight:0, true, 0, with weight 0",
+        "503, X-Weight: 2, false, 2, with weight 2",
+        "200, X-Weight: 70000, true, 1000, with weight 1000",
+        "200, X-Weight-Old: 0, true, -1, without header X-Weight",
+        "503, X-Other: 0, false, -1, without header X-Weight",
+        "200, X-Weight: -1, true, -1, with invalid weight '-1'",
+        "200, X-Weight: 0.5, true, -1, with invalid weight '0.5'",
+        "200, 'X-Weight: 0\r\nX-Weight: 1', true, -1, with invalid weight"
+    })
+    void weightHeaderIsRead(int status, String header, boolean up, int weight, String detail) throws IOException {
+        var check = new MonitorCheck.Http(
+                new HttpProbeRequest(HttpMethod.GET, "/", HttpHeaders.NONE),
+                new ExpectedHttpResponse(StatusCodes.SUCCESS, "ready", "X-Weight"),
+                Optional.empty());
+        String response = "HTTP/1.1 %d X\r\nPadding: %s\r\n%s\r\n\r\n%s"
+                .formatted(status, "x".repeat(9000), header, status == 200 ? "ready" : "");
+        try (LoopbackServer server = LoopbackServer.answering(response)) {
+            ProbeResult result = LocalProbes.probe(check, server.port());
+
+            assertEquals(up, result.success(), result.detail());
+            assertEquals(weight, result.reportedWeight().orElse(-1));
+            assertTrue(result.detail().startsWith(status + " " + detail), result.detail());
+        }
+    }
 }

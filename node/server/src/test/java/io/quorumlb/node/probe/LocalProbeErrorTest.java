@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorumlb.node.core.health.state.ProbeAttempt;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -116,7 +117,7 @@ class LocalProbeErrorTest {
     }
 
     private static String down(String detail) {
-        return "Sent[result=ProbeResult[success=false, detail=%s, hostResponded=false]]".formatted(detail);
+        return new ProbeAttempt.Sent<>(Prober.silent(detail)).toString();
     }
 
     private static List<String> run(List<String> before, String... questions) throws IOException, InterruptedException {

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -76,8 +77,8 @@ class MetricsReferenceTest {
         Pool counted = TestObjects.pool(1, "counted", HashAlgoVersion.V2, 256, pool.monitor());
         TrafficView traffic = SampleReports.traffic(
                 TestObjects.listener(1, "http", Ipv4Address.parse("10.99.0.10"), Protocol.TCP, 80, 1));
-        var drained =
-                new PoolHealth.MemberHealth(traffic.members().getFirst().member(), false, false, Optional.of(true), 1);
+        var drained = new PoolHealth.MemberHealth(
+                traffic.members().getFirst().member(), false, false, Optional.of(true), 1, OptionalInt.of(0));
         try (var node = new MeteredNode()) {
             node.report.set(Optional.of(SampleReports.report(new Leadership.Leading(1), InstallState.CONVERGED)));
             node.traffic.set(Optional.of(traffic));

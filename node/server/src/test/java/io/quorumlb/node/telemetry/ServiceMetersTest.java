@@ -18,6 +18,7 @@ import io.quorumlb.node.core.report.PoolMembers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -84,7 +85,8 @@ class ServiceMetersTest {
         node.poolHealth.set(List.of(new PoolHealth(
                 web,
                 Optional.of(false),
-                List.of(new PoolHealth.MemberHealth(be1, false, false, Optional.of(true), 1_700_000_000_000L)),
+                List.of(new PoolHealth.MemberHealth(
+                        be1, false, false, Optional.of(true), 1_700_000_000_000L, OptionalInt.empty())),
                 0,
                 1)));
         String text = node.meters.scrape();

@@ -39,6 +39,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -79,7 +80,14 @@ public final class GossipMessages {
         List<RecordEntry> entries = new ArrayList<>();
         for (int member = 1; member <= count; member++) {
             var seen = new Observation(
-                    owner, member, Health.DOWN, Suspicion.NONE, Duration.ZERO, "no answer within 500 ms", false);
+                    owner,
+                    member,
+                    Health.DOWN,
+                    Suspicion.NONE,
+                    Duration.ZERO,
+                    "no answer within 500 ms",
+                    false,
+                    OptionalInt.empty());
             entries.add(new RecordEntry(
                     new EntryKey(EntryKey.MEMBER, member),
                     member,
@@ -160,7 +168,8 @@ public final class GossipMessages {
                         pick(random, List.of(Suspicion.values())),
                         Duration.ZERO,
                         text(random),
-                        random.nextBoolean());
+                        random.nextBoolean(),
+                        id % 3 == 0 ? OptionalInt.empty() : OptionalInt.of(id % 2 * 1000));
                 yield entry(EntryKey.MEMBER, id, version, new EntryContent.OfMember(seen, millis(random)));
             }
         };

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
@@ -51,7 +52,8 @@ class SlotHistoryTest {
                 handoverFrom,
                 Remembered.NOTHING,
                 1_000 * number,
-                Retention.NONE));
+                Retention.NONE,
+                ReportedWeights.NONE));
         return table;
     }
 

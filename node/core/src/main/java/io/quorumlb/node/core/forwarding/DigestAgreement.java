@@ -175,6 +175,7 @@ public final class DigestAgreement {
                 0,
                 Remembered.NOTHING,
                 0,
-                Retention.NONE);
+                Retention.NONE,
+                generation.reportedWeights());
     }
 }

@@ -132,6 +132,8 @@ public final class ProbeScheduler {
                         step, "member-suspect", memberId, healthName(before.health()), "SUSPECT", after.detail());
             }
         }
+        // Other changes of the weight travel with the next heartbeat.
+        step.dirty |= after.drains() != before.drains();
         return begins ? after.withRecheck(after.recheck().immediately(step.now)) : after;
     }
 

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  */
 final class ChangePreparation {
     /** The change then goes ahead without the nodes that have not confirmed. */
-    private static final Duration WAIT_MAX = Duration.ofSeconds(2);
+    static final Duration WAIT_MAX = Duration.ofSeconds(2);
 
     /** A preparation that is older belongs to a change that was withdrawn. */
     private static final Duration AGE_MAX = Duration.ofSeconds(5);

@@ -14,6 +14,7 @@ import io.quorumlb.consensus.plan.Planner;
 import io.quorumlb.consensus.plan.PoolStart;
 import io.quorumlb.consensus.plan.PoolView;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.node.core.forwarding.DigestAgreement;
 import io.quorumlb.node.core.install.state.BuiltTable;
 import io.quorumlb.node.core.leader.state.PoolHistory;
@@ -166,7 +167,7 @@ public final class GenerationProposer {
                 return;
             }
             var command = adjusted.withEvidence(EvidenceCollector.collect(
-                    commit.byHealth(),
+                    observed(step, commit),
                     observations::of,
                     step.settings.voters(),
                     pool.monitor(),
@@ -178,6 +179,17 @@ public final class GenerationProposer {
                     commit.movement().moved(),
                     commit.movement().collateral());
         }
+    }
+
+    /** Returns the members whose health or reported weight the plan changes. */
+    private static SortedSet<Integer> observed(StepContext step, Plan.Commit commit) {
+        ReportedWeights before =
+                step.log.cluster().reportedWeights(commit.command().poolId());
+        ReportedWeights after = commit.command().reportedWeights();
+        SortedSet<Integer> members = new TreeSet<>(after.byMember().keySet());
+        members.removeIf(id -> before.of(id).equals(after.of(id)));
+        members.addAll(commit.byHealth());
+        return members;
     }
 
     /** Returns the generation with the handover that it needs if the pool has just begun to serve. */

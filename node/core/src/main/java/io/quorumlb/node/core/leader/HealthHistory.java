@@ -74,6 +74,9 @@ public final class HealthHistory {
             PoolHistory applied = before.isPresent() || after.get().number() == 1
                     ? history.withApplied(after.get().number(), step.now)
                     : history;
+            if (!old.reportedWeights(pool.id()).equals(after.get().reportedWeights())) {
+                applied = applied.withReweightedAt(Optional.of(step.now));
+            }
             boolean another = before.filter(after.get()::continuesHandover).isEmpty();
             step.planning = step.planning.withPool(
                     pool.id(),
@@ -118,7 +121,7 @@ public final class HealthHistory {
                     .map(TableMember::effectiveWeight)
                     .orElse(0);
             Member configured = cluster.model().members().get(member.id());
-            boolean byHealth = configured != null && cluster.acceptsTraffic(configured) && configured.ceiling() > 0;
+            boolean byHealth = configured != null && cluster.wantsTraffic(configured) && configured.ceiling() > 0;
             if (member.effectiveWeight() > 0) {
                 fallen.remove(member.id());
             } else if (weight > 0 && byHealth) {
@@ -178,7 +181,7 @@ public final class HealthHistory {
                                                 .filter(_ -> step.log.cluster().acceptsTraffic(member)),
                                         step.now));
             }
-            PoolHistory history = step.planning.pool(pool.id());
+            PoolHistory history = WeightDamping.observe(step, pool, observations);
             boolean majority = observers.size() >= step.settings.majority();
             pools = pools.with(
                     pool.id(),
@@ -272,7 +275,8 @@ public final class HealthHistory {
                 letIn,
                 unreachable,
                 deleted,
-                moment(planning, pool, now));
+                moment(planning, pool, now),
+                WeightDamping.choose(state, cluster, pool, observations, now));
     }
 
     private static boolean within(MonotonicTime now, MonotonicTime at, Duration time) {

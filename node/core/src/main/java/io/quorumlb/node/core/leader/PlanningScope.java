@@ -185,6 +185,7 @@ final class PlanningScope {
         }
         return before.health().equals(now.health())
                 && before.slow() == now.slow()
+                && before.reportedWeight().equals(now.reportedWeight())
                 && before.suspicion() == now.suspicion()
                 && before.hostUnreachable() == now.hostUnreachable()
                 && step.monitor(id)

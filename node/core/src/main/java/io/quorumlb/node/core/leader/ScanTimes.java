@@ -39,6 +39,8 @@ final class ScanTimes {
                 .values()
                 .forEach(failure ->
                         times.add(failure.at().plus(HealthHistory.window(pool).plusNanos(1))));
+        WeightDamping.pauseEnd(pool, history).ifPresent(times::add);
+        WeightDamping.graceEnd(pool, history).ifPresent(times::add);
         // The end of a proposal makes its pool due.
         if (!step.proposals.containsKey(pool.id())) {
             history.planned().ifPresent(planned -> times.addPlan(pool, history, planned));

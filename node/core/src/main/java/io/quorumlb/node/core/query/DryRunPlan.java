@@ -65,6 +65,7 @@ public final class DryRunPlan {
                 letIn,
                 known.unreachable(),
                 known.deleted(),
-                PoolView.Phase.FREE);
+                PoolView.Phase.FREE,
+                known.reportedWeights());
     }
 }

@@ -60,6 +60,7 @@ public final class StateFindings {
         new UnobservedMembers(state, now)
                 .describeAll()
                 .forEach(message -> findings.found.add(new DoctorFinding("", FindingCode.MEMBERS_UNOBSERVED, message)));
+        findings.found.addAll(WeightFindings.of(state.cluster()));
         return List.copyOf(findings.found);
     }
 

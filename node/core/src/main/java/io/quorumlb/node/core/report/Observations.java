@@ -61,6 +61,7 @@ public final class Observations {
                         probe.suspicion(),
                         now.since(probe.lastResult().orElse(now)),
                         probe.detail() + (probe.hostUnreachable() ? " (host unreachable)" : ""),
-                        probe.hostUnreachable()));
+                        probe.hostUnreachable(),
+                        probe.reportedWeight()));
     }
 }

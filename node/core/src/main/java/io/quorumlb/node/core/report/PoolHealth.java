@@ -4,6 +4,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * The status of a pool and its members, by the same rule as the status of its listeners.
@@ -28,9 +29,15 @@ public record PoolHealth(
      * @param serving true if it is eligible in the committed generation
      * @param up the majority verdict; empty if undecided
      * @param sinceMillis the last change of {@code serving}, in milliseconds since the epoch; 0 if unknown
+     * @param reportedWeight the committed weight from its health check
      */
     public record MemberHealth(
-            Member member, boolean desired, boolean serving, Optional<Boolean> up, long sinceMillis) {}
+            Member member,
+            boolean desired,
+            boolean serving,
+            Optional<Boolean> up,
+            long sinceMillis,
+            OptionalInt reportedWeight) {}
 
     /** Returns the number of members that should receive traffic. */
     public int desired() {

@@ -57,9 +57,10 @@ public final class PoolHealthEvaluator {
         };
         return new MemberHealth(
                 member,
-                cluster.acceptsTraffic(member),
+                cluster.wantsTraffic(member),
                 history.serves(member.id()),
                 up,
-                history.sinceMillis(member.id()));
+                history.sinceMillis(member.id()),
+                cluster.reportedWeights(pool.id()).of(member.id()));
     }
 }

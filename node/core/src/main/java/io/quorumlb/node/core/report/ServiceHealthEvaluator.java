@@ -92,14 +92,16 @@ public final class ServiceHealthEvaluator {
             reasons.add("its load balancer is disabled");
             return State.IDLE;
         }
-        if (!pool.hadMembers) {
+        boolean selfDrained = pool.desired == 0
+                && cluster.model().presentMembersOf(listener.poolId()).stream().anyMatch(cluster::acceptsTraffic);
+        if (!pool.hadMembers && !selfDrained) {
             reasons.add(pool.desired == 0 ? "its pool has no members yet" : "no member has become healthy yet");
             reasons.addAll(pool.out);
             return pool.desired == 0 ? State.IDLE : State.DOWN;
         }
         if (pool.serving == 0 || cluster.empty(listener.poolId())) {
-            reasons.add((pool.serving == 0 ? "no healthy members: " : "too few healthy members: ")
-                    + describeEmptyPolicy(listener));
+            String shortage = pool.serving == 0 ? "no healthy members: " : "too few healthy members: ";
+            reasons.add((selfDrained ? "all members report weight 0: " : shortage) + describeEmptyPolicy(listener));
             reasons.addAll(pool.out);
             if (!fallbackServes(listener)) {
                 return State.DOWN;
@@ -182,7 +184,7 @@ public final class ServiceHealthEvaluator {
         var history = EligibilityHistory.of(cluster.history().getOrDefault(id, List.of()));
         SortedSet<Integer> serving = history.eligible();
         List<Member> desired = cluster.model().presentMembersOf(id).stream()
-                .filter(cluster::acceptsTraffic)
+                .filter(cluster::wantsTraffic)
                 .toList();
         List<String> out = new ArrayList<>(desired.stream()
                 .filter(member -> !serving.contains(member.id()))

@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -249,7 +250,8 @@ final class GossipCluster {
                 "played",
                 ProbeHistory.NONE,
                 Optional.empty(),
-                false);
+                false,
+                OptionalInt.empty());
     }
 
     private void send(NodeId from, NodeId to, GossipMessage message) {

@@ -25,6 +25,7 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -81,7 +82,8 @@ final class GossipNode {
 
     /** Returns what a node has found of a member. */
     static RecordEntry member(NodeId owner, int id, long version, Health health) {
-        var seen = new Observation(owner, id, health, Suspicion.NONE, Duration.ZERO, "probe", false);
+        var seen =
+                new Observation(owner, id, health, Suspicion.NONE, Duration.ZERO, "probe", false, OptionalInt.empty());
         return RecordEntry.own(EntryKey.member(id), version, new EntryContent.OfMember(seen, INTERVAL));
     }
 

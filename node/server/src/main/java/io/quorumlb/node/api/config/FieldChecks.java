@@ -68,6 +68,7 @@ final class FieldChecks {
                                 "monitor.headers",
                                 "monitor.expect_status",
                                 "monitor.expect_body",
+                                "monitor.weight_header",
                                 "monitor.service",
                                 "monitor.tls,monitor.tls_name,monitor.tls_authority",
                                 "monitor.port",

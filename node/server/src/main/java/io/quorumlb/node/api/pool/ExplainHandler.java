@@ -15,6 +15,7 @@ import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.wire.GuardCodec;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.consensus.wire.MonitorCodec;
@@ -43,6 +44,7 @@ import io.quorumlb.proto.v1.ObserverView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -148,7 +150,7 @@ public final class ExplainHandler {
                 .setRulingDetail(
                         isHeld(ruling, plan)
                                 ? EligibilityText.held(ruling, pool)
-                                : EligibilityText.of(ruling, pool) + connections(ruling))
+                                : EligibilityText.of(ruling, pool) + share(ruling) + connections(ruling))
                 .addAllHolds(plan.holds().stream().map(ReportCodec::toWire).toList())
                 .setPenalty(penalty.points())
                 .setHeldDown(penalty.heldDown())
@@ -159,9 +161,23 @@ public final class ExplainHandler {
                 .setTimers(MemberCommands.remainingTimers(state, member, now))
                 .setMonitor(MonitorCodec.toWire(pool.monitor()))
                 .setProbedAddress(pool.monitor().probeTarget(member.key()).toString());
+        state.cluster().reportedWeights(pool.id()).of(member.id()).ifPresent(response::setReportedWeight);
         if (plan instanceof Plan.Commit commit) {
             response.setNextEffectiveWeight(commit.command().effectiveWeights().getOrDefault(member.id(), 0));
         }
+    }
+
+    /** Describes how the reported weight scales a healthy member's share; empty if the monitor reads none. */
+    private String share(EligibilityReason ruling) {
+        if (ruling != EligibilityReason.MAJORITY_UP || !pool.monitor().readsWeight()) {
+            return "";
+        }
+        ReportedWeights reported = state.cluster().reportedWeights(pool.id());
+        OptionalInt weight = reported.of(member.id());
+        return weight.isEmpty()
+                ? "; reports no weight, so its configured weight applies"
+                : "; reports weight %d, and the highest in the pool is %d"
+                        .formatted(weight.getAsInt(), reported.highest());
     }
 
     /** Describes the established connections of a failed member; empty if the pool simply resets them. */

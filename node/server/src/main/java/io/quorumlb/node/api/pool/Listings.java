@@ -144,7 +144,7 @@ public final class Listings {
                 }));
         var response =
                 ListMembersResponse.newBuilder().setRevision(cluster.revision()).setNextPageToken(page.next());
-        members.forEach(member -> response.addMembers(statusWithTimers(state, member, now)
+        members.forEach(member -> response.addMembers(optionalFields(state, member, now)
                 .setMember(ModelCodec.toWire(member, cluster.model()))
                 .setEffectiveWeight(weights.getOrDefault(member.id(), 0))
                 .setSlots(slots.getOrDefault(member.id(), 0))
@@ -154,8 +154,9 @@ public final class Listings {
         return response.build();
     }
 
-    private static MemberStatus.Builder statusWithTimers(NodeState state, Member member, MonotonicTime now) {
+    private static MemberStatus.Builder optionalFields(NodeState state, Member member, MonotonicTime now) {
         var status = MemberStatus.newBuilder();
+        state.cluster().reportedWeights(member.poolId()).of(member.id()).ifPresent(status::setReportedWeight);
         if (!state.cluster().timers().of(state.cluster().model(), member).isEmpty()) {
             status.setTimers(MemberCommands.remainingTimers(state, member, now));
         }

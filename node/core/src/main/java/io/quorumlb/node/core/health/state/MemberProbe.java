@@ -8,6 +8,7 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * This node's probe state for one member.
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @param history the latest results, for display
  * @param silence the current period without a response from the host; empty unless the member is down
  * @param slow true while the member is up and probed too rarely for a fresh observation
+ * @param reportedWeight the weight that the member reported to the last successful probe
  */
 @RecordBuilder
 public record MemberProbe(
@@ -32,7 +34,8 @@ public record MemberProbe(
         String detail,
         ProbeHistory history,
         Optional<HostSilence> silence,
-        boolean slow)
+        boolean slow,
+        OptionalInt reportedWeight)
         implements MemberProbeBuilder.With {
     /** The members that this node sees down. */
     public static final IdFilter<MemberProbe> DOWN =
@@ -48,7 +51,8 @@ public record MemberProbe(
                 "",
                 ProbeHistory.NONE,
                 Optional.empty(),
-                false);
+                false,
+                OptionalInt.empty());
     }
 
     public Optional<Health> health() {
@@ -62,6 +66,11 @@ public record MemberProbe(
     /** Returns true if the member is down and its host has stopped responding to anything. */
     public boolean hostUnreachable() {
         return silence.filter(HostSilence::unreachable).isPresent();
+    }
+
+    /** Returns true if the member last reported weight 0. */
+    public boolean drains() {
+        return reportedWeight.orElse(1) == 0;
     }
 
     public boolean failing() {
@@ -113,6 +122,7 @@ public record MemberProbe(
                                 : Optional.empty())
                 .slow(slow && end.result().success())
                 .lastResult(Optional.of(end.at()))
+                .reportedWeight(end.result().success() ? end.result().reportedWeight() : reportedWeight)
                 .detail(end.result().detailWithoutLatency())
                 .history(history.with(end, !after.health().equals(riseFall.health())))
                 .build();

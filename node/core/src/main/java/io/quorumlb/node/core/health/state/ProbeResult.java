@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.health.state;
 
 import io.quorumlb.consensus.pool.Observation;
+import java.util.OptionalInt;
 
 /**
  * The result of one probe.
@@ -8,8 +9,14 @@ import io.quorumlb.consensus.pool.Observation;
  * @param success true if the member responded in time as its monitor requires
  * @param detail a human-readable result, for example {@code 200 in 2 ms}
  * @param hostResponded false for a failure without any packet from the member's host; a refusal is such a packet
+ * @param reportedWeight the weight that the member reported, 0..1000
  */
-public record ProbeResult(boolean success, String detail, boolean hostResponded) {
+public record ProbeResult(boolean success, String detail, boolean hostResponded, OptionalInt reportedWeight) {
+    /** Creates a result without a reported weight. */
+    public ProbeResult(boolean success, String detail, boolean hostResponded) {
+        this(success, detail, hostResponded, OptionalInt.empty());
+    }
+
     /** Creates a result that is not a silent failure. */
     public ProbeResult(boolean success, String detail) {
         this(success, detail, true);

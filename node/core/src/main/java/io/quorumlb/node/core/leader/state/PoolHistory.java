@@ -30,6 +30,8 @@ import java.util.TreeMap;
  *     invalidated
  * @param preparation step 1 of the planned change that this node last began as leader
  * @param awaitedVerdicts true once the first generation has waited for the members' verdicts
+ * @param reweightedAt the time at which this node applied the last change of the reported weights
+ * @param emptyingSince the time since which the last members with traffic report weight 0
  */
 @RecordBuilder
 public record PoolHistory(
@@ -43,7 +45,9 @@ public record PoolHistory(
         SortedMap<Long, MonotonicTime> appliedAt,
         int staleProposals,
         Optional<Preparation> preparation,
-        boolean awaitedVerdicts)
+        boolean awaitedVerdicts,
+        Optional<MonotonicTime> reweightedAt,
+        Optional<MonotonicTime> emptyingSince)
         implements PoolHistoryBuilder.With {
     /** The empty history. */
     static final PoolHistory NONE = new PoolHistory(
@@ -57,7 +61,9 @@ public record PoolHistory(
             new TreeMap<>(),
             0,
             Optional.empty(),
-            false);
+            false,
+            Optional.empty(),
+            Optional.empty());
 
     /**
      * A member that went down.

@@ -252,6 +252,12 @@ public enum FindingCode {
                     + " the cluster cannot decide their health.",
             "Run 'lbctl member explain POOL/MEMBER' to see which nodes have no result, and fix the other"
                     + " findings of those nodes. Until then a member that fails keeps receiving traffic."),
+    REPORTED_WEIGHTS(
+            "reported-weights",
+            Severity.WARNING,
+            "The pool's monitor reads weights from a response header, but a member's share does not follow it.",
+            "Run 'lbctl member explain POOL/MEMBER' to see the responses. The header must be one whole number,"
+                    + " and the configured weight should be 100 or more."),
     DEAF_LEADER(
             "deaf-leader",
             Severity.ERROR,

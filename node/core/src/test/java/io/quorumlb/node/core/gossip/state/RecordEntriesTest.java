@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -93,7 +94,7 @@ class RecordEntriesTest {
 
     private static EntryContent seen(Health health, Suspicion suspicion) {
         return new EntryContent.OfMember(
-                new Observation(ClusterFixture.N1, 1, health, suspicion, Duration.ZERO, "", false),
+                new Observation(ClusterFixture.N1, 1, health, suspicion, Duration.ZERO, "", false, OptionalInt.empty()),
                 Duration.ofSeconds(1));
     }
 

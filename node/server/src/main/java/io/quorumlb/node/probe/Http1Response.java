@@ -5,14 +5,16 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the body of an HTTP/1 response as leniently as curl. Netty's decoder guards proxies against request smuggling,
+ * Reads an HTTP/1 response as leniently as curl. Netty's decoder guards proxies against request smuggling,
  * so it rejects bare line feeds and repeated or malformed headers. The stream limits the size.
  */
-final class Http1Body {
+final class Http1Response {
     private static final int BUFFER = 8 * 1024;
     private static final int NO_CONTENT = 204;
     private static final int NOT_MODIFIED = 304;
@@ -21,46 +23,64 @@ final class Http1Body {
     private static final Pattern CHUNK_SIZE = Pattern.compile("0*([0-9a-fA-F]{1,15})");
 
     private final ProbeStream stream;
-    private final BodySearch search;
-    private final byte[] buffer = new byte[BUFFER];
+    private final List<String> head = new ArrayList<>();
+
     private ByteBuffer unread;
 
-    private Http1Body(ProbeStream stream, byte[] received, BodySearch search) {
+    /** Takes the bytes already read, starting at the status line. */
+    Http1Response(ProbeStream stream, byte[] received) {
         this.stream = stream;
-        this.search = search;
         this.unread = ByteBuffer.wrap(received);
     }
 
-    /**
-     * Feeds the body to the search until the result is known or the body ends.
-     *
-     * @param received the bytes already read, starting at the status line
-     */
-    static void search(ProbeStream stream, int status, byte[] received, BodySearch search) throws IOException {
+    /** Returns all values of a header. */
+    List<String> header(String name) throws IOException {
+        String prefix = name + ":";
+        return head().stream()
+                .filter(line -> line.regionMatches(true, 0, prefix, 0, prefix.length()))
+                .map(line -> line.substring(prefix.length()))
+                .toList();
+    }
+
+    private List<String> head() throws IOException {
+        if (head.isEmpty()) {
+            try {
+                for (String line = line(); !line.isEmpty(); line = line()) {
+                    head.add(line);
+                }
+            } catch (EOFException _) {
+                // An unterminated line may be truncated, so it is dropped.
+            }
+        }
+        return head;
+    }
+
+    /** Feeds the body to the search until the result is known or the body ends. */
+    void search(int status, BodySearch search) throws IOException {
         if (status == NO_CONTENT || status == NOT_MODIFIED) {
             return;
         }
         try {
-            new Http1Body(stream, received, search).read();
+            read(search);
         } catch (EOFException _) {
             // The body ends with the connection.
         }
     }
 
-    private void read() throws IOException {
+    private void read(BodySearch search) throws IOException {
         boolean chunked = false;
         long length = Long.MAX_VALUE;
-        for (String header = line(); !header.isEmpty(); header = line()) {
+        for (String header : head()) {
             chunked |= CHUNKED.matcher(header).lookingAt();
             Matcher declared = LENGTH.matcher(header);
             length = declared.lookingAt() ? Long.parseLong(declared.group(1)) : length;
         }
         if (!chunked) {
-            pass(length);
+            pass(length, search);
             return;
         }
         for (long size = chunkSize(); size > 0; size = chunkSize()) {
-            pass(size);
+            pass(size, search);
             if (!search.needsMore()) {
                 return;
             }
@@ -73,7 +93,7 @@ final class Http1Body {
         return size.lookingAt() ? Long.parseLong(size.group(1), 16) : 0;
     }
 
-    private void pass(long length) throws IOException {
+    private void pass(long length, BodySearch search) throws IOException {
         long left = length;
         while (left > 0 && search.needsMore()) {
             byte[] part = new byte[(int) Math.min(left, available().remaining())];
@@ -96,6 +116,7 @@ final class Http1Body {
     /** Returns a buffer with at least one unread byte. */
     private ByteBuffer available() throws IOException {
         if (!unread.hasRemaining()) {
+            byte[] buffer = unread.capacity() < BUFFER ? new byte[BUFFER] : unread.array();
             int length = stream.read(buffer);
             if (length < 0) {
                 throw new EOFException();
