@@ -17,7 +17,7 @@ BENCH := verify/benchmarks
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-build: ## build lbnode and lbctl, without tests
+build: ## build lbnode, lbctl and lbkube, without tests
 	@cluster-compose/build
 
 dev: build ## run a cluster in one process, without root or containers; PORT=n selects other ports

@@ -29,6 +29,7 @@
     <module>node</module>
     <module>proto/client</module>
     <module>lbctl</module>
+    <module>integrations/kubernetes</module>
     <module>verify/contracts</module>
     <module>verify/simulation</module>
     <module>verify/storm</module>
@@ -46,6 +47,7 @@
 
     <archunit.version>1.5.1</archunit.version>
     <errorprone.version>2.52.0</errorprone.version>
+    <fabric8.version>8.0.0</fabric8.version>
     <grpc.version>1.85.1</grpc.version>
     <bouncycastle.version>1.84</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
@@ -153,6 +155,12 @@
       </dependency>
       <dependency>
         <groupId>io.quorumlb</groupId>
+        <artifactId>client</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.quorumlb</groupId>
         <artifactId>base</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -195,6 +203,21 @@
         <groupId>io.quorumlb</groupId>
         <artifactId>lbctl</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorumlb</groupId>
+        <artifactId>lbkube</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>kubernetes-client</artifactId>
+        <version>${fabric8.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>kubernetes-httpclient-jdk</artifactId>
+        <version>${fabric8.version}</version>
       </dependency>
       <dependency>
         <groupId>io.quorumlb</groupId>

@@ -23,12 +23,15 @@ class LaunchedClassesTest {
             "verify/benchmarks/dataplane",
             "verify/simulation",
             "node/src/main/launcher",
+            "integrations/kubernetes/src/main/launcher",
             "lbctl/src/main/launcher");
     private static final List<String> SOURCE_ROOTS = List.of(
             "verify/benchmarks/src/test/java",
             "verify/simulation/src/test/java",
             "node/dev/src/test/java",
             "node/server/src/main/java",
+            "integrations/kubernetes/src/main/java",
+            "integrations/kubernetes/src/test/java",
             "lbctl/src/main/java");
 
     @Test

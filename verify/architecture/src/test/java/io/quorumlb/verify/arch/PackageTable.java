@@ -362,6 +362,13 @@ final class PackageTable {
         wiring("node.cli").with("picocli", "com.google.rpc");
         shell("client", "proto.v1", "text").with(GRPC, PROTOBUF, "com.google.rpc");
         shell("client.manifest", "proto.v1", "text").with(PROTOBUF, "org.snakeyaml.engine");
+        pure("kube.model", "net");
+        pure("kube.reconcile", "kube.model", "net", "proto.v1").with(PROTOBUF);
+        shell("kube.apiserver", "kube.model", "kube.reconcile", "net").with("io.fabric8", SLF4J);
+        shell("kube.balancer", "kube.reconcile", "client", "proto.v1").with(PROTOBUF, SLF4J);
+        shell("kube.runtime", "kube.apiserver", "kube.balancer", "kube.model", "kube.reconcile", "client")
+                .with("com.sun.net.httpserver", "io.fabric8", "io.micrometer", SLF4J);
+        shell("kube", "kube.apiserver", "kube.model", "kube.runtime", "client").with("io.fabric8", "picocli", SLF4J);
         lbctl("run");
         lbctl("file", "run");
         lbctl("output", "file", "run");

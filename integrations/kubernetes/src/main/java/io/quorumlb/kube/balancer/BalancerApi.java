@@ -1,0 +1,115 @@
+package io.quorumlb.kube.balancer;
+
+import io.quorumlb.client.ChangeWatch;
+import io.quorumlb.client.Pages;
+import io.quorumlb.client.QuorumlbClient;
+import io.quorumlb.kube.reconcile.Ownership;
+import io.quorumlb.kube.reconcile.Snapshot;
+import io.quorumlb.kube.reconcile.Step;
+import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.ExportRequest;
+import io.quorumlb.proto.v1.ExportResponse;
+import io.quorumlb.proto.v1.ListMembersRequest;
+import io.quorumlb.proto.v1.ListNodesRequest;
+import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.UpgradePoolRequest;
+import io.quorumlb.proto.v1.WaitForGenerationRequest;
+import io.quorumlb.proto.v1.WriteOptions;
+import java.util.List;
+import java.util.Optional;
+
+/** The controller's requests to quorumlb. All methods block and throw the client library's exceptions. */
+public final class BalancerApi {
+    private static final int VERIFY_MILLIS = 5_000;
+
+    private final QuorumlbClient client;
+    private final Ownership ownership;
+
+    /** Uses a client that the caller closes. */
+    public BalancerApi(QuorumlbClient client, Ownership ownership) {
+        this.client = client;
+        this.ownership = ownership;
+    }
+
+    /** Starts a watch. A snapshot that is read afterwards misses no change. */
+    public ChangeWatch watch() {
+        return client.watch();
+    }
+
+    /** Reads the current state from a quorum. */
+    public Snapshot snapshot() {
+        var control = client.linearizable();
+        ExportResponse export = control.export(ExportRequest.getDefaultInstance());
+        List<String> healthy = Pages.stream(
+                        control::listMembers,
+                        ListMembersRequest.newBuilder()
+                                .setLabelSelector(ownership.selector())
+                                .build())
+                .flatMap(page -> page.getMembersList().stream())
+                .filter(member -> member.getEffectiveWeight() > 0)
+                .map(member -> member.getMember().getPool())
+                .distinct()
+                .toList();
+        return new Snapshot(
+                export.getRevision(),
+                export.getSite(),
+                control.listNodes(ListNodesRequest.getDefaultInstance()).getNodesList(),
+                healthy);
+    }
+
+    /**
+     * Commits the step unless the configuration has changed since it was planned. This also fences a former leader,
+     * whose delayed write fails once its successor has written.
+     *
+     * @return the revision after the write
+     */
+    public long write(Step.Write step, long plannedAt) {
+        var options = WriteOptions.newBuilder().setExpectedRevision(plannedAt);
+        var apply = ApplyRequest.newBuilder().setOptions(options);
+        return switch (step) {
+            case Step.Upsert(var selector, var objects) ->
+                client.control()
+                        .apply(apply.setLabelSelector(selector).setSite(objects).build())
+                        .getRevision();
+            case Step.Prune(var selector, var kept) ->
+                client.control()
+                        .apply(apply.setLabelSelector(selector)
+                                .setSite(kept)
+                                .setPrune(true)
+                                .build())
+                        .getRevision();
+            case Step.Resize(var pool, var slots) ->
+                client.control()
+                        .upgradePool(UpgradePoolRequest.newBuilder()
+                                .setPool(pool)
+                                .setSlots(slots)
+                                .setOptions(options)
+                                .build())
+                        .getRevision();
+        };
+    }
+
+    /**
+     * Waits until the switches have the revision. After five seconds a majority suffices, so that one faulty node does not
+     * hold back every new Service.
+     *
+     * @return the problem; empty on success
+     */
+    public Optional<String> verify(Step.Verify step, long revision) {
+        for (String pool :
+                step.listeners().stream().map(Listener::getPool).distinct().toList()) {
+            var response = client.control()
+                    .waitForGeneration(WaitForGenerationRequest.newBuilder()
+                            .setPool(pool)
+                            .setRevision(revision)
+                            .setTimeoutMillis(VERIFY_MILLIS)
+                            .build());
+            if (!response.getProven() && response.getProvenByCount() <= response.getMissingCount()) {
+                return Optional.of(
+                        "no majority of the quorumlb nodes has installed pool %s yet: see 'lbctl cluster status'"
+                                .formatted(pool));
+            }
+        }
+        return Optional.empty();
+    }
+}

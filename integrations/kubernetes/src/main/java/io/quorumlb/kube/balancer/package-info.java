@@ -1,0 +1,5 @@
+/** Reads and writes the quorumlb API. */
+@NullMarked
+package io.quorumlb.kube.balancer;
+
+import org.jspecify.annotations.NullMarked;
