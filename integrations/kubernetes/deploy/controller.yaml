@@ -31,8 +31,8 @@ spec:
         - --address-pool=lan=192.0.2.100-192.0.2.149
         - --endpoints=192.0.2.11:7403,192.0.2.12:7403,192.0.2.13:7403
         - --tls-ca=/etc/lbkube/ca.crt
-        - --tls-cert=/etc/lbkube/lbkube.crt
-        - --tls-key=/etc/lbkube/lbkube.key
+        - --tls-cert=/etc/lbkube/client.crt
+        - --tls-key=/etc/lbkube/client.key
         - --http=:7410
         ports:
         - {name: http, containerPort: 7410}

@@ -17,6 +17,7 @@ import java.util.Optional;
 final class Pools {
     private static final Duration AFFINITY_MAX = Duration.ofHours(18);
 
+    private static final String READY_PODS_HEADER = "X-Load-Balancing-Endpoint-Weight";
     private static final int GUARD_OFF = 100;
 
     private Pools() {}
@@ -56,6 +57,7 @@ final class Pools {
         // Kubernetes replaces Nodes and moves pods on purpose, and no operator is there to override a guard.
         pool.getGuardsBuilder().setMovedMaxPercent(GUARD_OFF);
         if (spec.local()) {
+            pool.getMonitorBuilder().setWeightHeader(READY_PODS_HEADER);
             pool.getGuardsBuilder().setMassFailurePercent(GUARD_OFF).setFlapLimit(0);
         }
         return pool.build();

@@ -130,6 +130,9 @@ class ReconcilerTest {
         Site first =
                 assertInstanceOf(Step.Upsert.class, scenario.steps.getFirst()).objects();
         assertEquals("k.nodes-v4-direct-10256", first.getListeners(0).getPool());
+        assertEquals(
+                "X-Load-Balancing-Endpoint-Weight",
+                first.getPools(0).getMonitor().getWeightHeader());
         assertEquals(31_000, first.getPools(0).getMonitor().getPort());
 
         scenario.restart(Scenario.SETTINGS);
