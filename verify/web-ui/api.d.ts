@@ -150,6 +150,7 @@ declare namespace Api {
     member?: { kind: string; member: Member };
     listener?: ObjectEvent<'listener'>;
     loadBalancer?: ObjectEvent<'loadBalancer'>;
+    prefixList?: ObjectEvent<'prefixList'>;
     generation?: { pool: string; reason: string; eligible: number; members: number; committedMillis: string };
     emptiness?: { pool: string; empty: boolean };
     service?: { node: string; inService: boolean; reason: string };

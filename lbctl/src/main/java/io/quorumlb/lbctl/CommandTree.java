@@ -38,6 +38,11 @@ import io.quorumlb.lbctl.listener.ListenerStats;
 import io.quorumlb.lbctl.listener.ListenerType;
 import io.quorumlb.lbctl.listener.ListenerWhenEmpty;
 import io.quorumlb.lbctl.listener.LoadBalancerType;
+import io.quorumlb.lbctl.listener.PrefixListCreate;
+import io.quorumlb.lbctl.listener.PrefixListDelete;
+import io.quorumlb.lbctl.listener.PrefixListEdit;
+import io.quorumlb.lbctl.listener.PrefixListSet;
+import io.quorumlb.lbctl.listener.PrefixListType;
 import io.quorumlb.lbctl.listener.StatusCommand;
 import io.quorumlb.lbctl.manifest.Apply;
 import io.quorumlb.lbctl.manifest.Backup;
@@ -166,6 +171,7 @@ final class CommandTree {
                     new Noun("vip", "Inspect and move the VIPs that nodes own.", CommandTree::vip),
                     new Noun("lb", "Manage load balancers (named groups of VIPs).", CommandTree::lb),
                     new Noun("listener", "Manage listeners (VIP, protocol and port).", CommandTree::listener),
+                    new Noun("prefix-list", "Manage the allow and deny lists of listeners.", CommandTree::prefixList),
                     new Noun("pool", "Manage pools and their slot tables.", CommandTree::pool),
                     new Noun("member", "Manage pool members (backend servers).", CommandTree::member),
                     new Noun("monitor", "Manage health monitors.", CommandTree::monitor),
@@ -216,6 +222,17 @@ final class CommandTree {
                 new Verb("list", VipList::new),
                 new Verb("move", VipMoveCommand::new),
                 new Verb("rebalance", VipRebalance::new));
+    }
+
+    private static List<Verb> prefixList() {
+        return List.of(
+                new Verb("list", new PrefixListType()::listCommand),
+                new Verb("show", new PrefixListType()::showCommand),
+                new Verb("create", PrefixListCreate::new),
+                new Verb("set", PrefixListSet::new),
+                new Verb("add", PrefixListEdit.Add::new),
+                new Verb("remove", PrefixListEdit.Remove::new),
+                new Verb("delete", PrefixListDelete::new));
     }
 
     private static List<Verb> lb() {

@@ -9,12 +9,14 @@ import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.PrefixSet;
 import java.util.Optional;
 
 /** One difference between two committed states, as delivered to watchers. */
@@ -49,6 +51,13 @@ public sealed interface ClusterChange {
 
     /** A load balancer was created, changed or deleted. */
     record LoadBalancerChanged(Kind kind, LoadBalancer loadBalancer) implements ClusterChange {}
+
+    /** A prefix list was created, changed or deleted. The prefixes are left out, because nodes retain many changes. */
+    record PrefixListChanged(Kind kind, PrefixList list) implements ClusterChange {
+        public PrefixListChanged {
+            list = list.withPrefixes(PrefixSet.EMPTY);
+        }
+    }
 
     /**
      * A pool has a new generation.

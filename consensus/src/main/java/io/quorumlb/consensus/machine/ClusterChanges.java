@@ -63,6 +63,7 @@ public final class ClusterChanges {
         Model now = after.model();
         var listeners = differing(old.listeners(), now.listeners());
         var loadBalancers = differing(old.loadBalancers(), now.loadBalancers());
+        var prefixLists = differing(old.prefixLists(), now.prefixLists());
         var members = differing(old.members(), now.members()).stream()
                 .map(ClusterChanges::withoutRetired)
                 .toList();
@@ -70,6 +71,7 @@ public final class ClusterChanges {
         var segments = differing(old.segments(), now.segments());
         deleted(listeners, (kind, listener) -> of(kind, listener, old));
         deleted(loadBalancers, ClusterChange.LoadBalancerChanged::new);
+        deleted(prefixLists, ClusterChange.PrefixListChanged::new);
         deleted(members, (kind, member) -> of(kind, member, old));
         deleted(pools, ClusterChange.PoolChanged::new);
         deleted(segments, ClusterChange.SegmentChanged::new);
@@ -77,6 +79,7 @@ public final class ClusterChanges {
         upserted(pools, ClusterChange.PoolChanged::new);
         upserted(members, (kind, member) -> of(kind, member, now));
         upserted(loadBalancers, ClusterChange.LoadBalancerChanged::new);
+        upserted(prefixLists, ClusterChange.PrefixListChanged::new);
         upserted(listeners, (kind, listener) -> of(kind, listener, now));
     }
 

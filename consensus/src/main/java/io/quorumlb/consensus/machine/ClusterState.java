@@ -82,10 +82,10 @@ public record ClusterState(
             generations -> !generations.isEmpty() && generations.getLast().handoverFrom() > 0);
 
     /** The last ID assigned for each kind of object. */
-    public record LastIds(int segment, int pool, int member, int listener, int loadBalancer) {
-        /** Creates the IDs of a cluster that never had a load balancer. */
+    public record LastIds(int segment, int pool, int member, int listener, int loadBalancer, int prefixList) {
+        /** Creates the IDs of a cluster that never had a load balancer or a prefix list. */
         public LastIds(int segment, int pool, int member, int listener) {
-            this(segment, pool, member, listener, 0);
+            this(segment, pool, member, listener, 0, 0);
         }
     }
 

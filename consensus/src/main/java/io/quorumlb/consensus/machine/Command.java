@@ -16,6 +16,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolGuards;
+import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.ownership.NodeLink;
@@ -33,6 +34,7 @@ import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.PrefixSet;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.List;
@@ -191,6 +193,15 @@ public sealed interface Command {
 
     /** Removes a load balancer that has no listeners. */
     record DeleteLoadBalancer(String name) implements Edit {}
+
+    /** Adds a prefix list. */
+    record CreatePrefixList(PrefixList list) implements Edit {}
+
+    /** Removes entries from a prefix list, which must have them, and then adds others. */
+    record UpdatePrefixList(String name, PrefixSet add, PrefixSet remove) implements Edit {}
+
+    /** Removes a prefix list that no listener uses. */
+    record DeletePrefixList(String name) implements Edit {}
 
     /**
      * Replaces all labels of an object.

@@ -41,6 +41,7 @@ final class ConfigTransaction {
     private IdMap<Member> members;
     private IdMap<Listener> listeners;
     private IdMap<LoadBalancer> loadBalancers;
+    private final PrefixListEdits prefixLists;
     private final SortedMap<String, Integer> segmentIds;
     private final SortedMap<String, Integer> poolIds;
     private final SortedMap<String, Integer> listenerIds;
@@ -119,6 +120,7 @@ final class ConfigTransaction {
         poolIds = new TreeMap<>(model.ids(ObjectKind.POOL));
         listenerIds = new TreeMap<>(model.ids(ObjectKind.LISTENER));
         loadBalancerIds = new TreeMap<>(model.ids(ObjectKind.LOAD_BALANCER));
+        prefixLists = new PrefixListEdits(this, model);
     }
 
     /** Returns a pool's member index. Must be called before the first change to a member of that pool. */
@@ -185,8 +187,21 @@ final class ConfigTransaction {
             case MEMBER -> members;
             case LISTENER -> listeners;
             case LOAD_BALANCER -> loadBalancers;
+            case PREFIX_LIST -> prefixLists.lists();
         };
         return ObjectIds.next(before, ids, kind, objects);
+    }
+
+    PrefixListEdits prefixLists() {
+        return prefixLists;
+    }
+
+    /** Assigns the next prefix list ID; empty if all are in use. */
+    OptionalInt takePrefixListId() {
+        OptionalInt next = nextId(ObjectKind.PREFIX_LIST);
+        next.ifPresent(id ->
+                ids = new LastIds(ids.segment(), ids.pool(), ids.member(), ids.listener(), ids.loadBalancer(), id));
+        return next;
     }
 
     Optional<Segment> segment(String name) {
@@ -218,7 +233,7 @@ final class ConfigTransaction {
     /** Adds a segment and returns its new ID. */
     int add(Segment segment) {
         int id = nextId(ObjectKind.SEGMENT).orElseThrow();
-        ids = new LastIds(id, ids.pool(), ids.member(), ids.listener(), ids.loadBalancer());
+        ids = new LastIds(id, ids.pool(), ids.member(), ids.listener(), ids.loadBalancer(), ids.prefixList());
         segmentIds.put(segment.name(), id);
         segments = segments.with(id, segment.withId(id));
         touched.segments.put(id, subject);
@@ -228,7 +243,7 @@ final class ConfigTransaction {
     /** Adds a pool and returns its new ID. */
     int add(Pool pool) {
         int id = nextId(ObjectKind.POOL).orElseThrow();
-        ids = new LastIds(ids.segment(), id, ids.member(), ids.listener(), ids.loadBalancer());
+        ids = new LastIds(ids.segment(), id, ids.member(), ids.listener(), ids.loadBalancer(), ids.prefixList());
         poolIds.put(pool.name(), id);
         putRelinked(pool.withId(id));
         touched.pools.put(id, subject);
@@ -238,7 +253,7 @@ final class ConfigTransaction {
     /** Adds a member and returns its new ID. It replaces any retired member with the same address and port. */
     int add(Member member, int poolId, int segmentId) {
         int id = nextId(ObjectKind.MEMBER).orElseThrow();
-        ids = new LastIds(ids.segment(), ids.pool(), id, ids.listener(), ids.loadBalancer());
+        ids = new LastIds(ids.segment(), ids.pool(), id, ids.listener(), ids.loadBalancer(), ids.prefixList());
         Optional<Member> superseded = Optional.ofNullable(
                         memberIndex(poolId).retired.get(member.key()))
                 .map(members::get);
@@ -259,7 +274,7 @@ final class ConfigTransaction {
     /** Adds a listener and returns its new ID. */
     int add(Listener listener, int poolId) {
         int id = nextId(ObjectKind.LISTENER).orElseThrow();
-        ids = new LastIds(ids.segment(), ids.pool(), ids.member(), id, ids.loadBalancer());
+        ids = new LastIds(ids.segment(), ids.pool(), ids.member(), id, ids.loadBalancer(), ids.prefixList());
         listenerIds.put(listener.name(), id);
         put(listener.withIds(id, poolId));
         return id;
@@ -268,7 +283,7 @@ final class ConfigTransaction {
     /** Adds a load balancer and returns its new ID. */
     int add(LoadBalancer loadBalancer) {
         int id = nextId(ObjectKind.LOAD_BALANCER).orElseThrow();
-        ids = new LastIds(ids.segment(), ids.pool(), ids.member(), ids.listener(), id);
+        ids = new LastIds(ids.segment(), ids.pool(), ids.member(), ids.listener(), id, ids.prefixList());
         loadBalancerIds.put(loadBalancer.name(), id);
         loadBalancers = loadBalancers.with(id, loadBalancer.withId(id));
         touched.loadBalancers.put(id, subject);
@@ -420,7 +435,9 @@ final class ConfigTransaction {
     /** Returns the configuration with all edits so far. */
     Model model() {
         touched.retiring.keySet().forEach(this::dropSupersededRetired);
-        return before.model().next(segments, pools, members, listeners, loadBalancers);
+        return before.model()
+                .next(segments, pools, members, listeners, loadBalancers)
+                .withPrefixLists(prefixLists.lists());
     }
 
     /**

@@ -59,6 +59,7 @@ final class ConfigValidator {
                 .or(() -> MemberChecks.validate(transaction, next))
                 .or(() -> ListenerEdits.validate(transaction, next))
                 .or(() -> LoadBalancerEdits.validate(transaction, next))
+                .or(() -> transaction.prefixLists().validate(next))
                 .or(() -> AddressFamilyChecks.validate(transaction, next))
                 .or(validator::checkPairs)
                 .or(validator::checkReplyKeys)

@@ -37,6 +37,7 @@ final class Confinement {
             new Kind(ObjectKind.POOL, Model::pools),
             new Kind(ObjectKind.MEMBER, Model::members),
             new Kind(ObjectKind.LOAD_BALANCER, Model::loadBalancers),
+            new Kind(ObjectKind.PREFIX_LIST, Model::prefixLists),
             new Kind(ObjectKind.LISTENER, Model::listeners));
 
     private final Caller tenant;
@@ -170,6 +171,8 @@ final class Confinement {
                                 pool(model, listener.poolId()),
                                 named(ObjectKind.POOL, listener.fallback()),
                                 named(ObjectKind.LOAD_BALANCER, listener.loadBalancer()),
+                                named(ObjectKind.PREFIX_LIST, listener.allowList()),
+                                named(ObjectKind.PREFIX_LIST, listener.denyList()),
                                 uncheckedListeners(model, listener.vip()))
                         .flatMap(Function.identity());
             default -> Stream.empty();

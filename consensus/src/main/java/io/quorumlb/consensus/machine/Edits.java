@@ -100,6 +100,10 @@ final class Edits {
             case Command.CreateLoadBalancer(var loadBalancer) -> LoadBalancerEdits.create(transaction, loadBalancer);
             case Command.SetLoadBalancer set -> LoadBalancerEdits.set(transaction, set);
             case Command.DeleteLoadBalancer(String name) -> LoadBalancerEdits.delete(transaction, name);
+            case Command.CreatePrefixList(var list) -> transaction.prefixLists().create(list);
+            case Command.UpdatePrefixList update -> transaction.prefixLists().update(update);
+            case Command.DeletePrefixList(String name) ->
+                transaction.prefixLists().delete(name);
         };
     }
 

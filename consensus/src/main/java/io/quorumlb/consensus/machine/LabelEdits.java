@@ -18,6 +18,7 @@ final class LabelEdits {
             case POOL -> PoolEdits.update(transaction, set.name(), PoolFields.LABELS.to(set.labels()));
             case MEMBER -> member(transaction, set.name(), set.labels());
             case LISTENER -> listener(transaction, set.name(), set.labels());
+            case PREFIX_LIST -> transaction.prefixLists().setLabels(set.name(), set.labels());
             case LOAD_BALANCER ->
                 LoadBalancerEdits.update(
                         transaction,

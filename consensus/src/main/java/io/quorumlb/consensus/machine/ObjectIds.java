@@ -69,7 +69,7 @@ public final class ObjectIds {
         return switch (kind) {
             case MEMBER -> TableMember.ID_MAX;
             case POOL -> SlotTable.POOL_ID_MAX;
-            case SEGMENT, LISTENER, LOAD_BALANCER -> MAX;
+            case SEGMENT, LISTENER, LOAD_BALANCER, PREFIX_LIST -> MAX;
         };
     }
 
@@ -80,6 +80,7 @@ public final class ObjectIds {
             case MEMBER -> ids.member();
             case LISTENER -> ids.listener();
             case LOAD_BALANCER -> ids.loadBalancer();
+            case PREFIX_LIST -> ids.prefixList();
         };
     }
 
@@ -90,6 +91,7 @@ public final class ObjectIds {
             case MEMBER -> model.members();
             case LISTENER -> model.listeners();
             case LOAD_BALANCER -> model.loadBalancers();
+            case PREFIX_LIST -> model.prefixLists();
         };
     }
 }

@@ -29,6 +29,9 @@ record ObjectRef(ObjectKind kind, String name) {
             case Command.CreateLoadBalancer(var loadBalancer) -> loadBalancer(loadBalancer.name());
             case Command.SetLoadBalancer(String name, var _, var _) -> loadBalancer(name);
             case Command.DeleteLoadBalancer(String name) -> loadBalancer(name);
+            case Command.CreatePrefixList(var list) -> new ObjectRef(ObjectKind.PREFIX_LIST, list.name());
+            case Command.UpdatePrefixList update -> new ObjectRef(ObjectKind.PREFIX_LIST, update.name());
+            case Command.DeletePrefixList(String name) -> new ObjectRef(ObjectKind.PREFIX_LIST, name);
             case Command.SetLabels(var kind, String name, var _) -> new ObjectRef(kind, name);
         };
     }

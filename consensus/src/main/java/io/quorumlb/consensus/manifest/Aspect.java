@@ -27,12 +27,15 @@ record Aspect(String displayName) implements Comparable<Aspect> {
                     Command.CreateListener _,
                     Command.DeleteListener _,
                     Command.CreateLoadBalancer _,
-                    Command.DeleteLoadBalancer _ -> EXISTENCE;
+                    Command.DeleteLoadBalancer _,
+                    Command.CreatePrefixList _,
+                    Command.DeletePrefixList _ -> EXISTENCE;
             case Command.UpdatePool update -> of(update.patch());
             case Command.UpdateMember update -> of(update.patch());
             case Command.SetSegmentGateways _ -> new Aspect("addressing");
             case Command.PreparePoolUpgrade _, Command.CancelPoolUpgrade _ -> new Aspect("algorithm or slot count");
             case Command.SetListener _, Command.SetWhenEmpty _, Command.SetLoadBalancer _ -> new Aspect("definition");
+            case Command.UpdatePrefixList _ -> new Aspect("content");
             case Command.SetLabels _ -> new Aspect("labels");
         };
     }

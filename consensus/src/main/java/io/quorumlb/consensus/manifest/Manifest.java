@@ -11,6 +11,7 @@ import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolUpgrade;
+import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
 import java.util.Comparator;
 import java.util.List;
@@ -31,13 +32,15 @@ import java.util.stream.Collectors;
  * @param members sorted by pool and name
  * @param listeners sorted by name
  * @param loadBalancers sorted by name
+ * @param prefixLists sorted by name
  */
 public record Manifest(
         List<Segment> segments,
         List<Pool> pools,
         List<CreateMember> members,
         List<CreateListener> listeners,
-        List<LoadBalancer> loadBalancers) {
+        List<LoadBalancer> loadBalancers,
+        List<PrefixList> prefixLists) {
     /**
      * Sorts the objects and strips IDs and transient settings.
      *
@@ -49,12 +52,13 @@ public record Manifest(
         members = byName("members", members, Manifest::name, Manifest::normalize);
         listeners = byName("listeners", listeners, Manifest::name, Manifest::normalize);
         loadBalancers = byName("load_balancers", loadBalancers, LoadBalancer::name, Manifest::normalize);
+        prefixLists = byName("prefix_lists", prefixLists, PrefixList::name, Manifest::normalize);
     }
 
-    /** Creates a manifest without load balancers. */
+    /** Creates a manifest without load balancers and prefix lists. */
     public Manifest(
             List<Segment> segments, List<Pool> pools, List<CreateMember> members, List<CreateListener> listeners) {
-        this(segments, pools, members, listeners, List.of());
+        this(segments, pools, members, listeners, List.of(), List.of());
     }
 
     /** Returns the manifest of a model, omitting the copied members of linked pools. */
@@ -82,7 +86,8 @@ public record Manifest(
                                 .filter(member -> !membersOf.contains(member.pool()))
                                 .toList(),
                         listeners,
-                        loadBalancers);
+                        loadBalancers,
+                        prefixLists);
     }
 
     /** Returns all objects of a model, including the members of linked pools but not retired members. */
@@ -97,7 +102,8 @@ public record Manifest(
                 model.listeners().values().stream()
                         .map(listener -> named(listener, model))
                         .toList(),
-                List.copyOf(model.loadBalancers().values()));
+                List.copyOf(model.loadBalancers().values()),
+                List.copyOf(model.prefixLists().values()));
     }
 
     /** Returns the objects whose labels match the selector. */
@@ -110,7 +116,8 @@ public record Manifest(
                 filter(pools, Pool::meta, selector),
                 filter(members, entry -> entry.member().meta(), selector),
                 filter(listeners, entry -> entry.listener().meta(), selector),
-                filter(loadBalancers, LoadBalancer::meta, selector));
+                filter(loadBalancers, LoadBalancer::meta, selector),
+                filter(prefixLists, PrefixList::meta, selector));
     }
 
     private static <T> List<T> filter(List<T> objects, Function<T, ObjectMeta> meta, LabelSelector selector) {
@@ -129,7 +136,9 @@ public record Manifest(
                     case Listener listener ->
                         new Manifest(List.of(), List.of(), List.of(), List.of(named(listener, model)));
                     case LoadBalancer loadBalancer ->
-                        new Manifest(List.of(), List.of(), List.of(), List.of(), List.of(loadBalancer));
+                        new Manifest(List.of(), List.of(), List.of(), List.of(), List.of(loadBalancer), List.of());
+                    case PrefixList list ->
+                        new Manifest(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(list));
                 })
                 .orElseGet(() -> new Manifest(List.of(), List.of(), List.of(), List.of()));
     }
@@ -172,6 +181,10 @@ public record Manifest(
 
     private static Segment normalize(Segment segment) {
         return segment.withId(0).withMeta(segment.meta().withRevision(0));
+    }
+
+    private static PrefixList normalize(PrefixList list) {
+        return list.withId(0).withMeta(list.meta().withRevision(0));
     }
 
     private static LoadBalancer normalize(LoadBalancer loadBalancer) {

@@ -11,6 +11,7 @@ import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
 import java.util.ArrayList;
 import java.util.List;
@@ -189,6 +190,13 @@ public final class ManifestDiff {
                 Command.CreateLoadBalancer::new,
                 ObjectEdits::of));
         changes.addAll(upserts(
+                ObjectKind.PREFIX_LIST,
+                current.prefixLists(),
+                desired.prefixLists(),
+                PrefixList::name,
+                Command.CreatePrefixList::new,
+                ObjectEdits::of));
+        changes.addAll(upserts(
                 ObjectKind.LISTENER,
                 current.listeners(),
                 desired.listeners(),
@@ -201,6 +209,12 @@ public final class ManifestDiff {
                 desired.loadBalancers(),
                 LoadBalancer::name,
                 (LoadBalancer _, String name) -> new Command.DeleteLoadBalancer(name)));
+        changes.addAll(deletions(
+                ObjectKind.PREFIX_LIST,
+                owned.prefixLists(),
+                desired.prefixLists(),
+                PrefixList::name,
+                (PrefixList _, String name) -> new Command.DeletePrefixList(name)));
         changes.addAll(deletions(
                 ObjectKind.POOL,
                 owned.pools(),

@@ -13,7 +13,9 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.PrefixSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -128,6 +130,20 @@ final class ObjectEdits<T> {
                 .edit(
                         loadBalancer -> loadBalancer.withMeta(after.meta()),
                         labels(ObjectKind.LOAD_BALANCER, name, after.meta()))
+                .verifyReached(after);
+    }
+
+    static List<Command.Edit> of(PrefixList before, PrefixList after) {
+        String name = after.name();
+        PrefixSet desired = after.prefixes();
+        return new ObjectEdits<>(before)
+                .edit(
+                        list -> list.withPrefixes(desired),
+                        new Command.UpdatePrefixList(
+                                name,
+                                desired.minus(before.prefixes()),
+                                before.prefixes().minus(desired)))
+                .edit(list -> list.withMeta(after.meta()), labels(ObjectKind.PREFIX_LIST, name, after.meta()))
                 .verifyReached(after);
     }
 

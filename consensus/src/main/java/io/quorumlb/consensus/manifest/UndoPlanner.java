@@ -118,6 +118,7 @@ public final class UndoPlanner {
         touched(ObjectKind.POOL, after.pools(), now.pools(), names);
         touched(ObjectKind.LISTENER, after.listeners(), now.listeners(), names);
         touched(ObjectKind.LOAD_BALANCER, after.loadBalancers(), now.loadBalancers(), names);
+        touched(ObjectKind.PREFIX_LIST, after.prefixLists(), now.prefixLists(), names);
         for (int id : now.members().changedSince(after.members())) {
             for (Model model : List.of(after, now)) {
                 model.members().find(id).ifPresent(member -> names.add(key(ObjectKind.MEMBER, name(model, member))));

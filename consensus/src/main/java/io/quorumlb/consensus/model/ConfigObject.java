@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.model;
 
 /** An object in the cluster configuration. */
-public sealed interface ConfigObject permits Listener, LoadBalancer, Member, Pool, Segment {
+public sealed interface ConfigObject permits Listener, LoadBalancer, Member, Pool, PrefixList, Segment {
     /** Returns the ID that the state machine assigned, or 0 if none is assigned yet. */
     int id();
 

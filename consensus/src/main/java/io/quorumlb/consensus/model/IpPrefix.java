@@ -1,9 +1,9 @@
 package io.quorumlb.consensus.model;
 
+import io.quorumlb.net.Cidr;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
-import io.quorumlb.net.Ipv6Address;
 
 /**
  * An IPv4 or IPv6 network.
@@ -22,7 +22,7 @@ public record IpPrefix(IpAddress network, int length) {
             throw new IllegalArgumentException(
                     "prefix length %d of %s is outside %d..%d".formatted(length, network, min, max));
         }
-        IpAddress first = masked(network, length);
+        IpAddress first = Cidr.masked(network, length);
         if (!first.equals(network)) {
             throw new IllegalArgumentException(
                     "network %s/%d has host bits set: use %s/%d".formatted(network, length, first, length));
@@ -49,20 +49,7 @@ public record IpPrefix(IpAddress network, int length) {
 
     /** Returns the prefix of the given length that contains the address. */
     public static IpPrefix around(IpAddress address, int length) {
-        return new IpPrefix(masked(address, length), length);
-    }
-
-    private static IpAddress masked(IpAddress address, int length) {
-        return switch (address) {
-            case Ipv4Address(int bits) -> new Ipv4Address(bits & (int) (mask(length) >>> Integer.SIZE));
-            case Ipv6Address(long high, long low) ->
-                new Ipv6Address(high & mask(Math.min(length, Long.SIZE)), low & mask(Math.max(length - Long.SIZE, 0)));
-        };
-    }
-
-    /** Returns a mask with the highest {@code length} bits set, 0..64. */
-    private static long mask(int length) {
-        return length == 0 ? 0 : -1L << (Long.SIZE - length);
+        return new IpPrefix(Cidr.masked(address, length), length);
     }
 
     /** Returns the address family. */
@@ -72,7 +59,7 @@ public record IpPrefix(IpAddress network, int length) {
 
     /** Returns true if the network contains the address. An address of the other family is never contained. */
     public boolean contains(IpAddress address) {
-        return address.family() == family() && masked(address, length).equals(network);
+        return address.family() == family() && Cidr.masked(address, length).equals(network);
     }
 
     /** Returns true if no host may use the address: it is the network's first address, or its IPv4 broadcast address. */

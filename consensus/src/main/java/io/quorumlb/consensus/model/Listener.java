@@ -6,6 +6,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Traffic;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A VIP and its ports, on which clients connect.
@@ -21,6 +22,8 @@ import java.util.Optional;
  * @param loadBalancer the name of the load balancer that owns the VIP; empty for a standalone listener
  * @param connectionRate the limit on new connections per second at each node, 1..{@value #CONNECTION_RATE_MAX}; 0 for
  *     no limit
+ * @param allowList the name of the prefix list that clients must be in; empty to allow all
+ * @param denyList the name of the prefix list whose clients are dropped
  * @param meta labels and the revision of the last change
  */
 @RecordBuilder
@@ -35,6 +38,8 @@ public record Listener(
         EmptyPolicy whenEmpty,
         Optional<String> loadBalancer,
         int connectionRate,
+        Optional<String> allowList,
+        Optional<String> denyList,
         ObjectMeta meta)
         implements ConfigObject, ListenerBuilder.With {
     /** The maximum of {@link #connectionRate}. */
@@ -52,12 +57,21 @@ public record Listener(
 
     /** Returns a copy with the given listener ID and pool ID. */
     public Listener withIds(int newId, int pool) {
-        return new Listener(
-                newId, name, vip, traffic, pool, hash, affinity, whenEmpty, loadBalancer, connectionRate, meta);
+        return with().id(newId).poolId(pool).build();
     }
 
     /** Returns the name of the fallback pool, which serves the listener while its own pool is empty. */
     public Optional<String> fallback() {
         return whenEmpty instanceof EmptyPolicy.FallbackPool(String pool) ? Optional.of(pool) : Optional.empty();
+    }
+
+    /** Returns the names of the allow list and the deny list, as far as they are set. */
+    public Stream<String> prefixLists() {
+        return Stream.concat(allowList.stream(), denyList.stream());
+    }
+
+    /** Returns true if the listener has an allow list or a deny list. */
+    public boolean filtersSources() {
+        return allowList.isPresent() || denyList.isPresent();
     }
 }

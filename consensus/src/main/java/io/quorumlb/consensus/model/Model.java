@@ -3,6 +3,7 @@ package io.quorumlb.consensus.model;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -28,6 +29,7 @@ public final class Model {
     private final IdMap<Member> members;
     private final IdMap<Listener> listeners;
     private final IdMap<LoadBalancer> loadBalancers;
+    private final IdMap<PrefixList> prefixLists;
     private final IdMap<List<Member>> membersByPool;
     private final Names names;
     private final ModelIndex index;
@@ -37,8 +39,10 @@ public final class Model {
             SortedMap<String, Integer> segments,
             SortedMap<String, Integer> pools,
             SortedMap<String, Integer> listeners,
-            SortedMap<String, Integer> loadBalancers) {
-        static final Names NONE = new Names(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+            SortedMap<String, Integer> loadBalancers,
+            SortedMap<String, Integer> prefixLists) {
+        static final Names NONE =
+                new Names(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
     }
 
     /** Creates a model from objects keyed by ID. */
@@ -54,12 +58,14 @@ public final class Model {
                 IdMap.of(members),
                 IdMap.of(listeners),
                 IdMap.of(loadBalancers),
+                IdMap.empty(),
                 byPool(IdMap.empty(), IdMap.empty(), IdMap.of(members)),
                 new Names(
                         names(Names.NONE.segments(), IdMap.empty(), IdMap.of(segments)),
                         names(Names.NONE.pools(), IdMap.empty(), IdMap.of(pools)),
                         names(Names.NONE.listeners(), IdMap.empty(), IdMap.of(listeners)),
-                        names(Names.NONE.loadBalancers(), IdMap.empty(), IdMap.of(loadBalancers))),
+                        names(Names.NONE.loadBalancers(), IdMap.empty(), IdMap.of(loadBalancers)),
+                        Names.NONE.prefixLists()),
                 Optional.empty());
     }
 
@@ -69,6 +75,7 @@ public final class Model {
             IdMap<Member> members,
             IdMap<Listener> listeners,
             IdMap<LoadBalancer> loadBalancers,
+            IdMap<PrefixList> prefixLists,
             IdMap<List<Member>> membersByPool,
             Names names,
             Optional<ModelIndex> previous) {
@@ -77,6 +84,7 @@ public final class Model {
         this.members = members;
         this.listeners = listeners;
         this.loadBalancers = loadBalancers;
+        this.prefixLists = prefixLists;
         this.membersByPool = membersByPool;
         this.names = names;
         this.index = previous.map(known -> known.next(segments, pools, listeners, loadBalancers))
@@ -112,6 +120,7 @@ public final class Model {
             case POOL -> names.pools();
             case LISTENER -> names.listeners();
             case LOAD_BALANCER -> names.loadBalancers();
+            case PREFIX_LIST -> names.prefixLists();
             case MEMBER -> Collections.emptySortedMap();
         };
     }
@@ -156,12 +165,33 @@ public final class Model {
                 otherMembers,
                 otherListeners,
                 otherLoadBalancers,
+                prefixLists,
                 byPool(membersByPool, members, otherMembers),
                 new Names(
                         names(names.segments(), segments, otherSegments),
                         names(names.pools(), pools, otherPools),
                         names(names.listeners(), listeners, otherListeners),
-                        names(names.loadBalancers(), loadBalancers, otherLoadBalancers)),
+                        names(names.loadBalancers(), loadBalancers, otherLoadBalancers),
+                        names.prefixLists()),
+                Optional.of(index));
+    }
+
+    /** Returns a model with other prefix lists. */
+    public Model withPrefixLists(IdMap<PrefixList> others) {
+        return new Model(
+                segments,
+                pools,
+                members,
+                listeners,
+                loadBalancers,
+                others,
+                membersByPool,
+                new Names(
+                        names.segments(),
+                        names.pools(),
+                        names.listeners(),
+                        names.loadBalancers(),
+                        names(names.prefixLists(), prefixLists, others)),
                 Optional.of(index));
     }
 
@@ -202,6 +232,28 @@ public final class Model {
     /** Returns the load balancers by ID. */
     public IdMap<LoadBalancer> loadBalancers() {
         return loadBalancers;
+    }
+
+    /** Returns the prefix lists by ID. */
+    public IdMap<PrefixList> prefixLists() {
+        return prefixLists;
+    }
+
+    /** Returns a message if a listener's allow list lets no client through. */
+    public Optional<String> closedByFilter(Listener listener) {
+        IpFamily family = listener.vip().family();
+        Optional<String> reason = listener.allowList().equals(listener.denyList())
+                ? listener.allowList().map("%s is both its allow list and its deny list"::formatted)
+                : listener.allowList()
+                        .flatMap(this::prefixList)
+                        .filter(list -> !list.prefixes().has(family))
+                        .map(list -> "its allow list %s has no %s prefix".formatted(list.name(), family.label()));
+        return reason.map(text -> "listener %s allows no client: %s".formatted(listener.name(), text));
+    }
+
+    /** Returns the named prefix list. */
+    public Optional<PrefixList> prefixList(String name) {
+        return Optional.ofNullable(names.prefixLists().get(name)).map(prefixLists::get);
     }
 
     /** Returns a pool's members in ID order, excluding retired ones. */
@@ -368,6 +420,7 @@ public final class Model {
             }
             case LISTENER -> listener(name).map(ConfigObject.class::cast);
             case LOAD_BALANCER -> loadBalancer(name).map(ConfigObject.class::cast);
+            case PREFIX_LIST -> prefixList(name).map(ConfigObject.class::cast);
         };
     }
 
@@ -379,24 +432,31 @@ public final class Model {
      */
     public Model stamped(Model before, long revision) {
         return next(
-                stamped(
-                        before.segments,
-                        segments,
-                        segment -> segment.withMeta(segment.meta().withRevision(revision))),
-                stamped(before.pools, pools, pool -> pool.withMeta(pool.meta().withRevision(revision))),
-                stamped(
-                        before.members,
-                        members,
-                        member -> member.withMeta(member.meta().withRevision(revision))),
-                stamped(
-                        before.listeners,
-                        listeners,
-                        listener -> listener.withMeta(listener.meta().withRevision(revision))),
-                stamped(
-                        before.loadBalancers,
-                        loadBalancers,
-                        loadBalancer ->
-                                loadBalancer.withMeta(loadBalancer.meta().withRevision(revision))));
+                        stamped(
+                                before.segments,
+                                segments,
+                                segment -> segment.withMeta(segment.meta().withRevision(revision))),
+                        stamped(
+                                before.pools,
+                                pools,
+                                pool -> pool.withMeta(pool.meta().withRevision(revision))),
+                        stamped(
+                                before.members,
+                                members,
+                                member -> member.withMeta(member.meta().withRevision(revision))),
+                        stamped(
+                                before.listeners,
+                                listeners,
+                                listener -> listener.withMeta(listener.meta().withRevision(revision))),
+                        stamped(
+                                before.loadBalancers,
+                                loadBalancers,
+                                loadBalancer -> loadBalancer.withMeta(
+                                        loadBalancer.meta().withRevision(revision))))
+                .withPrefixLists(stamped(
+                        before.prefixLists,
+                        prefixLists,
+                        list -> list.withMeta(list.meta().withRevision(revision))));
     }
 
     private static <T> IdMap<T> stamped(IdMap<T> before, IdMap<T> now, UnaryOperator<T> stamp) {
@@ -428,18 +488,19 @@ public final class Model {
                         && pools.equals(model.pools)
                         && members.equals(model.members)
                         && listeners.equals(model.listeners)
-                        && loadBalancers.equals(model.loadBalancers));
+                        && loadBalancers.equals(model.loadBalancers)
+                        && prefixLists.equals(model.prefixLists));
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(segments, pools, members, listeners, loadBalancers);
+        return Objects.hash(segments, pools, members, listeners, loadBalancers, prefixLists);
     }
 
     @Override
     public String toString() {
-        return "Model[segments=%s, pools=%s, members=%s, listeners=%s, loadBalancers=%s]"
-                .formatted(segments, pools, members, listeners, loadBalancers);
+        return "Model[segments=%s, pools=%s, members=%s, listeners=%s, loadBalancers=%s, prefixLists=%s]"
+                .formatted(segments, pools, members, listeners, loadBalancers, prefixLists);
     }
 
     private static <T> Optional<T> first(Collection<T> objects, Predicate<T> predicate) {

@@ -8,7 +8,8 @@ public enum ObjectKind {
     POOL("pools"),
     MEMBER("members"),
     LISTENER("listeners"),
-    LOAD_BALANCER("load_balancers");
+    LOAD_BALANCER("load_balancers"),
+    PREFIX_LIST("prefix_lists");
 
     private final String plural;
 

@@ -6,6 +6,7 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -26,6 +27,7 @@ public record ReverseDelta(
         Part<Member> members,
         Part<Listener> listeners,
         Part<LoadBalancer> loadBalancers,
+        Part<PrefixList> prefixLists,
         Part<MemberTimers> timers) {
     /**
      * The accounted size of an object, excluding its strings. All nodes must account alike, so changing this needs a
@@ -37,6 +39,7 @@ public record ReverseDelta(
     private static final int POOL_BYTES = 2_048;
 
     private static final int GATEWAY_BYTES = 32;
+    private static final int PREFIX_BYTES = 24;
 
     /**
      * The reverse delta for one kind of object.
@@ -88,6 +91,7 @@ public record ReverseDelta(
                 Part.between(before.model().members(), after.model().members()),
                 Part.between(before.model().listeners(), after.model().listeners()),
                 Part.between(before.model().loadBalancers(), after.model().loadBalancers()),
+                Part.between(before.model().prefixLists(), after.model().prefixLists()),
                 Part.between(
                         IdMap.of(before.timers().members()),
                         IdMap.of(after.timers().members())));
@@ -103,7 +107,8 @@ public record ReverseDelta(
                                 pools.before(after.model().pools()),
                                 members.before(after.model().members()),
                                 listeners.before(after.model().listeners()),
-                                loadBalancers.before(after.model().loadBalancers())),
+                                loadBalancers.before(after.model().loadBalancers()))
+                        .withPrefixLists(prefixLists.before(after.model().prefixLists())),
                 timers.count() == 0
                         ? after.timers()
                         : new Timers(timers.before(IdMap.of(after.timers().members()))));
@@ -117,6 +122,7 @@ public record ReverseDelta(
                         + members.created().size()
                         + listeners.created().size()
                         + loadBalancers.created().size()
+                        + prefixLists.created().size()
                         + timers.created().size());
         long gateways = segments.old().values().stream()
                 .flatMap(segment -> segment.networks().stream())
@@ -129,7 +135,11 @@ public record ReverseDelta(
                 .mapToLong(one -> OBJECT_BYTES
                         + one.hold().map(hold -> hold.reason().length()).orElse(0))
                 .sum();
+        long prefixes = prefixLists.old().values().stream()
+                .mapToLong(list -> (long) PREFIX_BYTES * list.prefixes().size())
+                .sum();
         return created
+                + prefixes
                 + gateways
                 + descriptions
                 + reasons
@@ -138,7 +148,8 @@ public record ReverseDelta(
                 + bytes(pools)
                 + bytes(members)
                 + bytes(listeners)
-                + bytes(loadBalancers);
+                + bytes(loadBalancers)
+                + bytes(prefixLists);
     }
 
     private static long bytes(Part<? extends ConfigObject> part) {

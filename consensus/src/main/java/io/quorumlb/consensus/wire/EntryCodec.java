@@ -93,6 +93,9 @@ public final class EntryCodec {
                 entry.setCreateLoadBalancer(LoadBalancerCodec.toWire(loadBalancer));
             case Command.SetLoadBalancer set -> entry.setSetLoadBalancer(LoadBalancerCodec.toWire(set));
             case Command.DeleteLoadBalancer(String name) -> entry.setDeleteLoadBalancer(name);
+            case Command.CreatePrefixList(var list) -> entry.setCreatePrefixList(PrefixListCodec.toWire(list));
+            case Command.UpdatePrefixList update -> entry.setUpdatePrefixList(PrefixListCodec.toWire(update));
+            case Command.DeletePrefixList(String name) -> entry.setDeletePrefixList(name);
             case Command.SetLabels(var kind, String name, var labels) ->
                 entry.setSetLabels(SetLabels.newBuilder()
                         .setKind(WireEnums.OBJECT_KIND.toWire(kind))
@@ -225,6 +228,10 @@ public final class EntryCodec {
                 new Command.CreateLoadBalancer(LoadBalancerCodec.fromWire(entry.getCreateLoadBalancer()));
             case SET_LOAD_BALANCER -> LoadBalancerCodec.fromWire(entry.getSetLoadBalancer());
             case DELETE_LOAD_BALANCER -> new Command.DeleteLoadBalancer(entry.getDeleteLoadBalancer());
+            case CREATE_PREFIX_LIST ->
+                new Command.CreatePrefixList(PrefixListCodec.fromWire(entry.getCreatePrefixList()));
+            case UPDATE_PREFIX_LIST -> PrefixListCodec.fromWire(entry.getUpdatePrefixList());
+            case DELETE_PREFIX_LIST -> new Command.DeletePrefixList(entry.getDeletePrefixList());
             case SET_LABELS -> {
                 SetLabels set = entry.getSetLabels();
                 yield new Command.SetLabels(

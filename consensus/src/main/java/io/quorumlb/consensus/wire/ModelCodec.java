@@ -204,6 +204,8 @@ public final class ModelCodec {
                 .setHash(WireEnums.HASH_FIELDS.toWire(listener.hash()))
                 .setAffinity(WireEnums.AFFINITY.toWire(listener.affinity()))
                 .setMaxNewConnectionsPerSecond(listener.connectionRate())
+                .setAllowList(listener.allowList().orElse(""))
+                .setDenyList(listener.denyList().orElse(""))
                 .putAllLabels(listener.meta().labels().values())
                 .setRevision(listener.meta().revision());
         TrafficCodec.toWire(listener.traffic(), message);
@@ -224,6 +226,8 @@ public final class ModelCodec {
                 EmptyPolicyCodec.fromWire(message.getWhenEmpty(), message.getFallbackPool()),
                 Optional.of(message.getLoadBalancer()).filter(name -> !name.isEmpty()),
                 message.getMaxNewConnectionsPerSecond(),
+                Optional.of(message.getAllowList()).filter(name -> !name.isEmpty()),
+                Optional.of(message.getDenyList()).filter(name -> !name.isEmpty()),
                 meta("listener", message.getLabelsMap(), message.getRevision()));
     }
 

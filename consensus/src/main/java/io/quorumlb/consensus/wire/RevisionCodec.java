@@ -42,12 +42,14 @@ final class RevisionCodec {
                 .addAllMadeMembers(delta.members().created())
                 .addAllMadeListeners(delta.listeners().created())
                 .addAllMadeLoadBalancers(delta.loadBalancers().created())
+                .addAllMadePrefixLists(delta.prefixLists().created())
                 .addAllMadeTimers(delta.timers().created());
         delta.segments().old().values().forEach(old -> message.addSegments(ModelCodec.toWire(old)));
         delta.pools().old().values().forEach(old -> message.addPools(ModelCodec.toWire(old)));
         delta.members().old().values().forEach(old -> message.addMembers(SnapshotCodec.toWire(old, NO_NAMES)));
         delta.listeners().old().values().forEach(old -> message.addListeners(SnapshotCodec.toWire(old, NO_NAMES)));
         delta.loadBalancers().old().values().forEach(old -> message.addLoadBalancers(LoadBalancerCodec.toWire(old)));
+        delta.prefixLists().old().values().forEach(old -> message.addPrefixLists(PrefixListCodec.toWire(old)));
         delta.timers()
                 .old()
                 .forEach((id, old) -> message.addTimers(
@@ -72,6 +74,7 @@ final class RevisionCodec {
                                 message.getLoadBalancersList(),
                                 LoadBalancerCodec::fromWire,
                                 message.getMadeLoadBalancersList()),
+                        part(message.getPrefixListsList(), PrefixListCodec::fromWire, message.getMadePrefixListsList()),
                         new Part<>(timers, new TreeSet<>(message.getMadeTimersList()))));
     }
 

@@ -43,7 +43,8 @@ public final class SnapshotCodec {
                 .setLastPoolId(state.lastIds().pool())
                 .setLastMemberId(state.lastIds().member())
                 .setLastListenerId(state.lastIds().listener())
-                .setLastLoadBalancerId(state.lastIds().loadBalancer());
+                .setLastLoadBalancerId(state.lastIds().loadBalancer())
+                .setLastPrefixListId(state.lastIds().prefixList());
         model.segments().values().forEach(segment -> message.addSegments(ModelCodec.toWire(segment)));
         model.pools().values().forEach(pool -> message.addPools(ModelCodec.toWire(pool)));
         model.members().values().forEach(member -> message.addMembers(toWire(member, model)));
@@ -51,6 +52,7 @@ public final class SnapshotCodec {
         model.loadBalancers()
                 .values()
                 .forEach(loadBalancer -> message.addLoadBalancers(LoadBalancerCodec.toWire(loadBalancer)));
+        model.prefixLists().values().forEach(list -> message.addPrefixLists(PrefixListCodec.toWire(list)));
         state.history().values().forEach(generations -> addTo(message, generations));
         NodesCodec.toWire(state.nodes(), message);
         state.emptySince()
@@ -74,11 +76,13 @@ public final class SnapshotCodec {
         // Checked first, because the rest of a newer snapshot may mean something that this version does not know.
         int featureLevel = FeatureLevels.requireSupported(message.getFeatureLevel());
         var model = new Model(
-                byId("segments", message.getSegmentsList(), ModelCodec::fromWire),
-                byId("pools", message.getPoolsList(), ModelCodec::fromWire),
-                byId("members", message.getMembersList(), SnapshotCodec::fromWire),
-                byId("listeners", message.getListenersList(), SnapshotCodec::fromWire),
-                byId("load_balancers", message.getLoadBalancersList(), LoadBalancerCodec::fromWire));
+                        byId("segments", message.getSegmentsList(), ModelCodec::fromWire),
+                        byId("pools", message.getPoolsList(), ModelCodec::fromWire),
+                        byId("members", message.getMembersList(), SnapshotCodec::fromWire),
+                        byId("listeners", message.getListenersList(), SnapshotCodec::fromWire),
+                        byId("load_balancers", message.getLoadBalancersList(), LoadBalancerCodec::fromWire))
+                .withPrefixLists(
+                        IdMap.of(byId("prefix_lists", message.getPrefixListsList(), PrefixListCodec::fromWire)));
         SortedMap<Integer, List<PoolGeneration>> history = new TreeMap<>();
         message.getGenerationsList()
                 .forEach(generation ->
@@ -94,7 +98,8 @@ public final class SnapshotCodec {
                         WireField.number("snapshot.last_pool_id", message.getLastPoolId()),
                         WireField.number("snapshot.last_member_id", message.getLastMemberId()),
                         WireField.number("snapshot.last_listener_id", message.getLastListenerId()),
-                        WireField.number("snapshot.last_load_balancer_id", message.getLastLoadBalancerId())),
+                        WireField.number("snapshot.last_load_balancer_id", message.getLastLoadBalancerId()),
+                        WireField.number("snapshot.last_prefix_list_id", message.getLastPrefixListId())),
                 IdMap.of(history),
                 NodesCodec.fromWire(message),
                 EntryCodec.gateways("snapshot.moved_gateways", message.getMovedGatewaysList()),

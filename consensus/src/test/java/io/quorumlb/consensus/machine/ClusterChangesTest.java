@@ -11,7 +11,9 @@ import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.revision.MemberTimers;
@@ -40,6 +42,7 @@ class ClusterChangesTest {
         private final SortedMap<Integer, Member> members = new TreeMap<>();
         private final SortedMap<Integer, Listener> listeners = new TreeMap<>();
         private final SortedMap<Integer, LoadBalancer> loadBalancers = new TreeMap<>();
+        private final SortedMap<Integer, ObjectMeta> prefixLists = new TreeMap<>();
         private final SortedMap<String, Long> generations = new TreeMap<>();
         private final SortedSet<String> empty = new TreeSet<>();
         private final SortedMap<NodeId, String> out = new TreeMap<>();
@@ -73,6 +76,8 @@ class ClusterChangesTest {
                 }
                 case ClusterChange.LoadBalancerChanged(Kind kind, LoadBalancer owner) ->
                     put(loadBalancers, kind, owner.id(), owner);
+                case ClusterChange.PrefixListChanged(Kind kind, var list) ->
+                    put(prefixLists, kind, list.id(), list.meta());
                 case ClusterChange.GenerationChanged(var generation, String pool) -> {
                     assertEquals(generations.getOrDefault(pool, 0L) + 1, generation.number());
                     generations.put(pool, generation.number());
@@ -120,6 +125,11 @@ class ClusterChangesTest {
             assertEquals(present, members);
             assertEquals(state.model().listeners(), listeners);
             assertEquals(state.model().loadBalancers(), loadBalancers);
+            assertEquals(
+                    state.model().prefixLists().values().stream()
+                            .map(PrefixList::meta)
+                            .toList(),
+                    List.copyOf(prefixLists.values()));
             state.model()
                     .pools()
                     .forEach((id, pool) -> assertEquals(

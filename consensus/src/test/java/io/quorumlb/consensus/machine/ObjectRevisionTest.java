@@ -39,6 +39,7 @@ class ObjectRevisionTest {
         model.members().forEach((id, it) -> objects.put("member " + id, it));
         model.listeners().forEach((id, it) -> objects.put("listener " + id, it));
         model.loadBalancers().forEach((id, it) -> objects.put("load balancer " + id, it));
+        model.prefixLists().forEach((id, it) -> objects.put("prefix list " + id, it));
         return objects;
     }
 

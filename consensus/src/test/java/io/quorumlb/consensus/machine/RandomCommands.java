@@ -50,6 +50,7 @@ public final class RandomCommands {
     private final RandomObjects updateValues;
     private final RandomObjects objects;
     private final RandomGenerations generations;
+    private final RandomFilters filters;
     private long millis;
 
     public RandomCommands(long seed) {
@@ -62,6 +63,7 @@ public final class RandomCommands {
         owning = new SplittableRandom(seed + 40_000_000);
         tracking = new SplittableRandom(seed + 50_000_000);
         generations = new RandomGenerations(random, upgrading, objects);
+        filters = new RandomFilters(new SplittableRandom(seed + 140_000_000));
     }
 
     /** Returns the state after some commands. */
@@ -79,7 +81,7 @@ public final class RandomCommands {
      * take at the present feature level has that raised instead.
      */
     public Command next(ClusterState state) {
-        Command command = withMoreFields(state, command(state));
+        Command command = filters.vary(state, withMoreFields(state, command(state)));
         Command next = random.nextInt(3) == 0 ? new Command.Requested(origin(state, command), command) : command;
         OptionalInt missing = FeatureLevels.unmetLevel(next, state.featureLevel());
         return missing.isPresent() ? new Command.SetFeatureLevel(missing.getAsInt()) : next;

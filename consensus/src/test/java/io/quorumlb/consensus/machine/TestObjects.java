@@ -73,6 +73,8 @@ public final class TestObjects {
                 new EmptyPolicy.Drop(),
                 Optional.empty(),
                 0,
+                Optional.empty(),
+                Optional.empty(),
                 ObjectMeta.NONE);
     }
 

@@ -132,7 +132,8 @@ class ManifestDiffTest {
                 shuffled(site.pools(), random),
                 shuffled(site.members(), random),
                 shuffled(site.listeners(), random),
-                shuffled(site.loadBalancers(), random));
+                shuffled(site.loadBalancers(), random),
+                shuffled(site.prefixLists(), random));
         assertEquals(
                 ManifestDiff.between(site, from.model(), Absent.DELETED, LabelSelector.ALL),
                 ManifestDiff.between(shuffled, from.model(), Absent.DELETED, LabelSelector.ALL));

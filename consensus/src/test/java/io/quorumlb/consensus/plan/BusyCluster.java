@@ -65,7 +65,7 @@ final class BusyCluster {
     static BusyCluster withFewIdsLeft(long seed) {
         var site = new BusyCluster(seed);
         ClusterState empty = site.state;
-        site.state = empty.withLastIds(new LastIds(65_530, 65_400, 16_777_000, 65_400, 65_530));
+        site.state = empty.withLastIds(new LastIds(65_530, 65_400, 16_777_000, 65_400, 65_530, 0));
         site.begin();
         return site;
     }

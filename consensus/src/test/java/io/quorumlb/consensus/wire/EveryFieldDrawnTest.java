@@ -12,6 +12,7 @@ import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.LoadBalancer;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.PrefixList;
 import io.quorumlb.proto.v1.Segment;
 import java.util.HashSet;
 import java.util.List;
@@ -36,7 +37,8 @@ class EveryFieldDrawnTest {
             Pool.getDescriptor(),
             Member.getDescriptor(),
             Listener.getDescriptor(),
-            LoadBalancer.getDescriptor());
+            LoadBalancer.getDescriptor(),
+            PrefixList.getDescriptor());
 
     /** Not the operators' to say: who answers for a gateway now is decided by the cluster. */
     private static final Set<String> DECIDED = Set.of("Segment.gateways.owner", "Segment.source_addresses.owner");
@@ -72,7 +74,8 @@ class EveryFieldDrawnTest {
                                         name(model.segments(), member.segmentId()))),
                         model.listeners().values().stream()
                                 .map(listener -> ModelCodec.toWire(listener, name(model.pools(), listener.poolId()))),
-                        model.loadBalancers().values().stream().map(LoadBalancerCodec::toWire))
+                        model.loadBalancers().values().stream().map(LoadBalancerCodec::toWire),
+                        model.prefixLists().values().stream().map(PrefixListCodec::toWire))
                 .flatMap(objects -> objects);
     }
 

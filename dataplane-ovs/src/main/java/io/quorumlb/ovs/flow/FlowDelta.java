@@ -144,6 +144,10 @@ public record FlowDelta(
         List<FlowKey> delete = new ArrayList<>();
         installed.forEachPair(desired, (held, pool) -> {
             held.slots().diff(pool.slots(), add, delete);
+            if (!held.prefixes().equals(pool.prefixes())) {
+                pool.prefixes().missingIn(held.prefixes()).forEach(add::add);
+                held.prefixes().missingIn(pool.prefixes()).forEach(flow -> delete.add(flow.key()));
+            }
             FlowDelta others = between(
                     held.others().mapped(InstalledFlow::flow),
                     pool.others().mapped(InstalledFlow::flow).values());

@@ -54,9 +54,15 @@ public final class FlowSet extends AbstractMap<FlowKey, InstalledFlow> {
         FlowSet set =
                 of(others.stream().map(flow -> new InstalledFlow(flow, 0, 0)).toList());
         List<PoolFlows> complete = new ArrayList<>();
-        slots.forEach((pool, ofPool) ->
-                complete.add(new PoolFlows(pool, ofPool, set.pool(pool).others())));
+        slots.forEach((pool, ofPool) -> complete.add(new PoolFlows(
+                pool, ofPool, set.pool(pool).prefixes(), set.pool(pool).others())));
         return set.with(complete);
+    }
+
+    /** Returns this set with other prefix flows, which belong to no pool. */
+    public FlowSet with(PrefixFlows prefixes) {
+        PoolFlows shared = pool(0);
+        return with(List.of(new PoolFlows(0, shared.slots(), prefixes, shared.others())));
     }
 
     /** Returns the pools that have flows, in the order of their IDs. */
@@ -174,6 +180,9 @@ public final class FlowSet extends AbstractMap<FlowKey, InstalledFlow> {
         Set<FlowKey> otherKeys = new HashSet<>(keys);
         for (PoolFlows pool : pools) {
             pool.slots().collectCookies(positions, cookies);
+            if (tables.get(PrefixFlows.TABLE) && pool.prefixes().size() > 0) {
+                keys.forEach(key -> pool.prefixes().find(key).ifPresent(flow -> cookies.add(flow.cookie())));
+            }
             pool.others().forEach((key, installed) -> {
                 // A flow with a timeout can have the key of a slot.
                 long position = SlotFlows.position(key);
@@ -187,7 +196,7 @@ public final class FlowSet extends AbstractMap<FlowKey, InstalledFlow> {
         return cookies;
     }
 
-    /** Returns all flows except the slot flows, pool by pool. */
+    /** Returns all flows except those of slots and prefixes, pool by pool. */
     public List<InstalledFlow> withoutSlots() {
         List<InstalledFlow> flows = new ArrayList<>();
         for (PoolFlows pool : pools) {
@@ -200,6 +209,7 @@ public final class FlowSet extends AbstractMap<FlowKey, InstalledFlow> {
     public FlowMap<InstalledFlow> sorted() {
         List<InstalledFlow> flows = withoutSlots();
         for (PoolFlows pool : pools) {
+            pool.prefixes().flows().forEach(flow -> flows.add(new InstalledFlow(flow, 0, 0)));
             for (int index = 0; index < pool.slots().size(); index++) {
                 flows.add(new InstalledFlow(pool.slots().flow(index), 0, 0));
             }
@@ -216,6 +226,12 @@ public final class FlowSet extends AbstractMap<FlowKey, InstalledFlow> {
                 InstalledFlow found = index < 0
                         ? pool.others().get(flowKey)
                         : new InstalledFlow(pool.slots().flow(index), 0, 0);
+                if (found == null) {
+                    found = pool.prefixes()
+                            .find(flowKey)
+                            .map(flow -> new InstalledFlow(flow, 0, 0))
+                            .orElse(null);
+                }
                 if (found != null) {
                     return found;
                 }

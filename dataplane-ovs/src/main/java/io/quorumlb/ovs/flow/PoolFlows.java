@@ -8,14 +8,14 @@ import java.util.function.IntPredicate;
  * The flows whose cookies name one pool.
  *
  * @param pool the pool ID; 0 for the flows that all pools share
- * @param others all flows except the slot flows
+ * @param others all flows except those of slots and prefixes
  */
-public record PoolFlows(int pool, SlotFlows slots, FlowMap<InstalledFlow> others) {
+public record PoolFlows(int pool, SlotFlows slots, PrefixFlows prefixes, FlowMap<InstalledFlow> others) {
     /** The position of the pool ID's 16 bits in a cookie. */
     public static final int COOKIE_SHIFT = 24;
 
     static PoolFlows empty(int pool) {
-        return new PoolFlows(pool, SlotFlows.NONE, FlowMap.empty());
+        return new PoolFlows(pool, SlotFlows.NONE, PrefixFlows.NONE, FlowMap.empty());
     }
 
     /** Returns the pool ID in a cookie. */
@@ -24,12 +24,13 @@ public record PoolFlows(int pool, SlotFlows slots, FlowMap<InstalledFlow> others
     }
 
     public int size() {
-        return slots.size() + others.size();
+        return slots.size() + prefixes.size() + others.size();
     }
 
     /** Returns true if both have the same flows, ignoring counters. */
     boolean hasSameFlows(PoolFlows other) {
         return slots.equals(other.slots)
+                && prefixes.equals(other.prefixes)
                 && others.matches(other.others, (one, two) -> one.flow().equals(two.flow()));
     }
 
@@ -45,10 +46,13 @@ public record PoolFlows(int pool, SlotFlows slots, FlowMap<InstalledFlow> others
     /** Replaces the selected flows. Unchanged parts keep their identity, which makes later comparisons cheap. */
     PoolFlows replace(FlowSelection selection, IntPredicate cookiePools, List<InstalledFlow> flows) {
         List<Flow> newSlots = new ArrayList<>();
+        List<Flow> newPrefixes = new ArrayList<>();
         List<InstalledFlow> newOthers = new ArrayList<>();
         for (InstalledFlow installed : flows) {
             if (SlotFlows.accepts(installed.flow())) {
                 newSlots.add(installed.flow());
+            } else if (PrefixFlows.accepts(installed.flow())) {
+                newPrefixes.add(installed.flow());
             } else {
                 newOthers.add(installed);
             }
@@ -60,10 +64,11 @@ public record PoolFlows(int pool, SlotFlows slots, FlowMap<InstalledFlow> others
         var next = new PoolFlows(
                 pool,
                 keepsSlots ? slots : slots.replace(selection, newSlots),
+                prefixes.replace(selection, newPrefixes),
                 newOthers.isEmpty()
                         ? kept
                         : kept.with(FlowMap.of(
                                 newOthers, installed -> installed.flow().key())));
-        return hasSameCounters(next) ? new PoolFlows(pool, next.slots, others) : next;
+        return hasSameCounters(next) ? new PoolFlows(pool, next.slots, next.prefixes, others) : next;
     }
 }

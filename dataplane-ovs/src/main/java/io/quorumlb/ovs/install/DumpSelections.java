@@ -4,6 +4,7 @@ import io.quorumlb.ovs.flow.FlowSelection;
 import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.PoolFlows;
+import io.quorumlb.ovs.flow.PrefixFlows;
 import io.quorumlb.ovs.flow.SlotFlows;
 import io.quorumlb.ovs.openflow.FlowFilter;
 import io.quorumlb.ovs.pipeline.Cookie;
@@ -64,9 +65,10 @@ final class DumpSelections {
                 + Math.max(dumped, written) * DUMPED_FLOW_COST;
     }
 
-    /** Returns a selection of these tables' flows. It leaves out the slot flows, whose counters are not used. */
+    /** Returns a selection of these tables' flows. It leaves out the slot and prefix flows, whose counters are not used. */
     static FlowSelection counters(Set<Integer> tables, FlowSet known) {
         Set<Integer> whole = new HashSet<>(tables);
+        whole.remove(PrefixFlows.TABLE);
         Set<Long> cookies = new HashSet<>();
         if (whole.remove(SlotFlows.TABLE)) {
             known.withoutSlots().stream()

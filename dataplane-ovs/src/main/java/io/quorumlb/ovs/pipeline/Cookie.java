@@ -130,7 +130,15 @@ public final class Cookie {
         /** Looks up, records or copies a client's member. */
         AFFINITY(0x4c),
         /** A client entry, which the switch has learned. */
-        CLIENT(0x4d);
+        CLIENT(0x4d),
+        /** Applies a listener's allow and deny lists. */
+        SOURCE_FILTER(0x50),
+        /** Looks a source address up in a prefix list. */
+        PREFIX(0x51),
+        /** A counted drop: the client is in the deny list. */
+        DENIED(0x52),
+        /** A counted drop: the client is not in the allow list. */
+        NOT_ALLOWED(0x53);
 
         private final int code;
 

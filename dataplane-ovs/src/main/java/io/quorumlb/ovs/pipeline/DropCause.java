@@ -42,6 +42,10 @@ public enum DropCause {
     NAT_NEIGHBOUR,
     /** The nftables rule of the slot function did not mark the packet. */
     NO_MARK,
+    /** The client is in the listener's deny list. */
+    DENIED,
+    /** The client is not in the listener's allow list. */
+    NOT_ALLOWED,
     /** A table missed although it should always match. This is a bug. */
     DEFECT;
 
@@ -81,10 +85,14 @@ public enum DropCause {
                     CONNECTION,
                     COPY,
                     HANDOVER_SLOT,
+                    SOURCE_FILTER,
+                    PREFIX,
                     FINGERPRINT,
                     MARKER -> Optional.empty();
             case NAT_NEIGHBOUR -> Optional.of(NAT_NEIGHBOUR);
             case NO_MARK -> Optional.of(NO_MARK);
+            case DENIED -> Optional.of(DENIED);
+            case NOT_ALLOWED -> Optional.of(NOT_ALLOWED);
             case FRAGMENT -> Optional.of(FRAGMENT);
             case FAIL_CLOSE -> Optional.of(NO_MEMBER);
             case REJECT -> Optional.of(REJECTED);
@@ -167,6 +175,8 @@ public enum DropCause {
                             CLIENTS,
                             CLIENT_RECORD,
                             CLIENT_COPY,
+                            SOURCE_FILTER,
+                            PREFIXES,
                             FINGERPRINT,
                             MARKER -> DEFECT;
                 };

@@ -21,6 +21,9 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
         private static final Comparator<Received> ORDER = Comparator.comparingInt(Received::listenerId);
     }
 
+    /** Packets that a listener's allow or deny list dropped. */
+    record Filtered(int listenerId) implements FlowCounterKey {}
+
     /** Packets forwarded to a member, including those dropped later for an unresolved MAC address or an expired TTL. */
     record Forwarded(int listenerId, int memberId) implements FlowCounterKey {
         private static final Comparator<Forwarded> ORDER =
@@ -127,7 +130,11 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
         if (ConntrackFlows.isOlder(flow.key())) {
             return List.of(new Older(Cookie.pool(cookie)));
         }
-        return DropCause.of(cookie).map(cause -> List.of(dropped(cause, flow))).orElse(List.of());
+        return DropCause.of(cookie)
+                .map(cause -> cause == DropCause.DENIED || cause == DropCause.NOT_ALLOWED
+                        ? List.of(dropped(cause, flow), new Filtered(Cookie.object(cookie)))
+                        : List.of(dropped(cause, flow)))
+                .orElse(List.of());
     }
 
     private static FlowCounterKey dropped(DropCause cause, Flow flow) {
@@ -185,6 +192,7 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
             case Heard _ -> 7;
             case Ended _ -> 8;
             case Copies _ -> 9;
+            case Filtered _ -> 10;
         };
     }
 
@@ -201,6 +209,7 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
             case Replied one -> Replied.ORDER.compare(one, (Replied) other);
             case Returned one -> Returned.ORDER.compare(one, (Returned) other);
             case Echoed _ -> 0;
+            case Filtered one -> Integer.compare(one.listenerId(), ((Filtered) other).listenerId());
             case Copies one -> one.event().compareTo(((Copies) other).event());
             case Dropped one -> Dropped.ORDER.compare(one, (Dropped) other);
             case Older one -> Older.ORDER.compare(one, (Older) other);

@@ -5,6 +5,7 @@ import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.PrefixFlows;
 import io.quorumlb.ovs.flow.SlotFlows;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -21,6 +22,7 @@ final class FlowList {
     private final Map<FlowKey, Flow> byKey = new HashMap<>();
     private final SortedMap<Integer, SlotFlows> slots = new TreeMap<>();
     private final BitSet usedTables = new BitSet();
+    private PrefixFlows prefixes = PrefixFlows.NONE;
 
     /**
      * Adds a flow and ignores a duplicate. Two listeners may need the same flow, and a member that was deleted and
@@ -53,6 +55,10 @@ final class FlowList {
         slots.put(pool, ofPool);
     }
 
+    void setPrefixes(PrefixFlows all) {
+        prefixes = all;
+    }
+
     /** Returns true if the table has a flow. */
     boolean uses(PipelineTable table) {
         return usedTables.get(table.id());
@@ -60,6 +66,7 @@ final class FlowList {
 
     List<Flow> flows() {
         List<Flow> all = new ArrayList<>(flows);
+        prefixes.flows().forEach(all::add);
         for (SlotFlows ofPool : slots.values()) {
             for (int index = 0; index < ofPool.size(); index++) {
                 all.add(ofPool.flow(index));
@@ -69,6 +76,6 @@ final class FlowList {
     }
 
     FlowSet toSet() {
-        return FlowSet.of(flows, slots);
+        return FlowSet.of(flows, slots).with(prefixes);
     }
 }

@@ -18,6 +18,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Table 8: selects the listener for a packet. The most specific listener wins: a single port, then ranges from the
@@ -61,7 +62,19 @@ final class ListenerFlows {
 
     private static void add(
             SwitchIntent intent, ServedListener listener, SortedMap<Integer, Integer> depths, FlowList flows) {
-        listener(listener, instructions(intent, listener), depths.getOrDefault(listener.id(), 0), flows);
+        Instruction[] instructions = instructions(intent, listener);
+        forEachMatch(
+                listener,
+                depths.getOrDefault(listener.id(), 0),
+                (match, priority) -> flows.add(
+                        PipelineTable.LISTENER,
+                        priority,
+                        intent.filters()
+                                .of(listener)
+                                .map(filter -> SourceFilterFlows.guard(filter, listener, priority, match, flows))
+                                .orElse(match),
+                        Cookie.of(Cookie.Kind.LISTENER, listener.poolId(), listener.id()),
+                        instructions));
         if (RouteFlows.takesPreviousWay(intent, listener)) {
             int slots = SlotSets.activeSet(intent, listener);
             RouteFlows.addCurrentWay(listener, slots, nextTable(listener, slots), flows);
@@ -87,7 +100,8 @@ final class ListenerFlows {
         return new Instruction[] {new Instruction.ApplyActions(actions)};
     }
 
-    private static void listener(ServedListener listener, Instruction[] instructions, int depth, FlowList flows) {
+    /** Visits the matches for a listener's packets, with their priority. */
+    private static void forEachMatch(ServedListener listener, int depth, ObjIntConsumer<Match> action) {
         IpAddress vip = listener.vip();
         IpFamily family = vip.family();
         switch (listener.traffic()) {
@@ -95,34 +109,13 @@ final class ListenerFlows {
                 int priority = first == last ? TrafficPriority.SINGLE : TrafficPriority.range(depth);
                 Match toVip = Headers.to(Headers.transport(family, transport), vip);
                 for (PortBlocks.Block block : PortBlocks.of(first, last)) {
-                    addFlow(
-                            listener,
-                            instructions,
-                            priority,
-                            toVip.with(Headers.destinationPort(transport), block.port(), block.mask()),
-                            flows);
+                    action.accept(toVip.with(Headers.destinationPort(transport), block.port(), block.mask()), priority);
                 }
             }
             case Traffic.AllPorts(Protocol transport) ->
-                addFlow(
-                        listener,
-                        instructions,
-                        TrafficPriority.ALL_PORTS,
-                        Headers.to(Headers.transport(family, transport), vip),
-                        flows);
-            case Traffic.Everything() ->
-                addFlow(listener, instructions, TrafficPriority.EVERYTHING, Headers.to(Headers.ip(family), vip), flows);
+                action.accept(Headers.to(Headers.transport(family, transport), vip), TrafficPriority.ALL_PORTS);
+            case Traffic.Everything() -> action.accept(Headers.to(Headers.ip(family), vip), TrafficPriority.EVERYTHING);
         }
-    }
-
-    private static void addFlow(
-            ServedListener listener, Instruction[] instructions, int priority, Match match, FlowList flows) {
-        flows.add(
-                PipelineTable.LISTENER,
-                priority,
-                match,
-                Cookie.of(Cookie.Kind.LISTENER, listener.poolId(), listener.id()),
-                instructions);
     }
 
     /** A rejected client opens no connection, so it does not count against the listener's rate. */

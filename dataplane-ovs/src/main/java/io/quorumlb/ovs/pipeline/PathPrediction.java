@@ -48,6 +48,10 @@ final class PathPrediction {
     }
 
     private static PacketPath of(SwitchIntent intent, ServedListener listener, Tuple tuple, OptionalInt traced) {
+        Optional<Cookie.Kind> filtered = SourceFilterFlows.predictDrop(intent, listener, tuple.source());
+        if (filtered.isPresent()) {
+            return dropped(OptionalInt.of(listener.id()), OptionalInt.empty(), TraceReader.describe(filtered.get()));
+        }
         int set = SlotSets.activeSet(intent, listener);
         SlotChoice choice = SlotChoice.of(intent, listener, tuple);
         boolean udp = tuple.protocol() == Tuple.UDP;

@@ -90,6 +90,7 @@ public final class Pipeline {
         SegmentClientFlows.addIngress(intent, pipeline.flows);
         intent.probes().ifPresent(probes -> VipProbeFlows.add(intent, probes, pipeline.flows));
         ListenerFlows.add(intent, pipeline.flows);
+        SourceFilterFlows.addShared(intent.filters(), pipeline.flows);
         SlotMarkFlows.addShared(intent, pipeline.flows);
         HandoverFlows.shared(pipeline.flows);
         ConnectionTableFlows.addShared(intent, pipeline.flows);
@@ -145,6 +146,7 @@ public final class Pipeline {
                 && before.nextHops().equals(after.nextHops())
                 && before.segments().equals(after.segments())
                 && before.listeners().equals(after.listeners())
+                && before.filters().equals(after.filters())
                 && before.routers().equals(after.routers())
                 && before.slotFunction() == after.slotFunction()
                 && before.zones().equals(after.zones())

@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
 import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.PrefixFlows;
 
 /**
  * The tables of the pipeline. Packets only move to higher numbers. {@code docs/internals/pipeline/} describes each
@@ -145,6 +146,10 @@ public enum PipelineTable {
     CLIENT_RECORD(107),
     /** Subroutine: copies a client entry to the peers. */
     CLIENT_COPY(108),
+    /** Passes or drops a packet by the results of its listener's allow and deny lists. */
+    SOURCE_FILTER(120),
+    /** Subroutine: looks the source address up in a prefix list. */
+    PREFIXES(PrefixFlows.TABLE),
     /** Shows which generation the switch holds; no packet reaches it. */
     MARKER(250);
 

@@ -59,7 +59,8 @@ public record RetainedFlows(SortedSet<Integer> pools, List<ServedListener> liste
         SortedMap<Integer, SlotFlows> slots = new TreeMap<>();
         desired.pools().forEach(pool -> slots.put(pool.pool(), pool.slots()));
         pools.forEach(pool -> slots.put(pool, installed.pool(pool).slots()));
-        return FlowSet.of(merge(withoutSlots(desired), withoutSlots(installed)), slots);
+        return FlowSet.of(merge(withoutSlots(desired), withoutSlots(installed)), slots)
+                .with(desired.pool(0).prefixes());
     }
 
     private static List<Flow> withoutSlots(FlowSet flows) {
@@ -81,7 +82,7 @@ public record RetainedFlows(SortedSet<Integer> pools, List<ServedListener> liste
             if ((ofPool && !choice)
                     || (ofVip ? withVipFlows : listeners).stream().anyMatch(listener -> serves(flow, listener))) {
                 retained.put(flow.key(), flow);
-            } else if (ofPool) {
+            } else if (ofPool && Cookie.isKind(flow.cookie(), Cookie.Kind.LISTENER)) {
                 choices.put(flow.key(), flow);
             }
         }
@@ -142,7 +143,8 @@ public record RetainedFlows(SortedSet<Integer> pools, List<ServedListener> liste
 
     /** Returns true if the flow handles the listener's requests, its replies or its VIP. */
     private static boolean serves(Flow flow, ServedListener listener) {
-        if (Cookie.isKind(flow.cookie(), Cookie.Kind.LISTENER)) {
+        if (Cookie.isKind(flow.cookie(), Cookie.Kind.LISTENER)
+                || Cookie.isKind(flow.cookie(), Cookie.Kind.SOURCE_FILTER)) {
             return Cookie.object(flow.cookie()) == listener.id();
         }
         Match match = flow.key().match();

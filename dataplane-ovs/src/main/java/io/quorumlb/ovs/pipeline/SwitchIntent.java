@@ -43,6 +43,7 @@ import java.util.TreeSet;
  * @param zones the conntrack zones that the flows use
  * @param segmentClients whether hosts in the segments that call a VIP are served or rejected; otherwise their packets
  *     are dropped, as the released flows do
+ * @param filters the listeners' allow and deny lists
  * @param probes the paths of health checks to VIPs; empty if there are none
  * @param replication how the connection table is replicated; empty while the cluster uses the released flows
  */
@@ -58,6 +59,7 @@ public record SwitchIntent(
         DatapathType datapath,
         ConntrackZones zones,
         boolean segmentClients,
+        SourceFilters filters,
         Optional<VipProbes> probes,
         Optional<Replication> replication)
         implements SwitchIntentBuilder.With {
@@ -90,6 +92,7 @@ public record SwitchIntent(
                 datapath,
                 new ConntrackZones.ByPoolId(),
                 false,
+                SourceFilters.NONE,
                 Optional.empty(),
                 Optional.empty());
     }

@@ -138,7 +138,7 @@ public final class TraceReader {
         return Cookie.kind(cookie).map(TraceReader::describe).orElse("a flow from a newer version matched");
     }
 
-    private static String describe(Cookie.Kind kind) {
+    static String describe(Cookie.Kind kind) {
         return switch (kind) {
             case FAIL_CLOSE -> "the slot has no owner";
             case REJECT -> "the pool is empty and the listener rejects the client";
@@ -155,6 +155,8 @@ public final class TraceReader {
             case CLAIM -> "another node's claim to a VIP";
             case YIELD -> "this node has yielded the VIP to a higher ownership revision";
             case NO_MARK -> "the nftables rule of the slot function did not mark the packet";
+            case DENIED -> "the client is in the deny list";
+            case NOT_ALLOWED -> "the client is not in the allow list";
             case FRAGMENT -> "an IP fragment";
             case NO_SOURCE_PORT -> "this node has no source address with a free port in the member's segment";
             case CONNTRACK_FULL -> "the conntrack zone of source NAT is full";
@@ -184,6 +186,8 @@ public final class TraceReader {
                     CONNECTION,
                     COPY,
                     HANDOVER_SLOT,
+                    SOURCE_FILTER,
+                    PREFIX,
                     AFFINITY,
                     CLIENT,
                     SHARED_PORT,

@@ -12,6 +12,7 @@ import io.quorumlb.ovs.pipeline.RealPacketsTest;
 import io.quorumlb.ovs.pipeline.ReplyEntryPacketsTest;
 import io.quorumlb.ovs.pipeline.SegmentClientPacketsTest;
 import io.quorumlb.ovs.pipeline.SlotMarkPacketsTest;
+import io.quorumlb.ovs.pipeline.SourceFilterPacketsTest;
 import io.quorumlb.ovs.pipeline.SourceNatFailoverPacketsTest;
 import io.quorumlb.ovs.pipeline.SourceNatPacketsTest;
 import io.quorumlb.ovs.pipeline.SweepPacketsTest;
@@ -55,6 +56,7 @@ class KernelDatapathTest {
                 SweepPacketsTest.class),
         SOURCE_NAT(SourceNatPacketsTest.class, SourceNatFailoverPacketsTest.class),
         SLOT_MARK(KernelSlotMarksTest.class, SlotMarkPacketsTest.class),
+        ADMISSION(SourceFilterPacketsTest.class),
         SHARED_STATE(ReplyEntryPacketsTest.class, AffinityPacketsTest.class);
 
         @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list

@@ -65,6 +65,10 @@ class PipelineDocumentTest {
             sharing(IpFamily.IPV6),
             sharingReplicated(),
             directAndLimited(),
+            SourceFilterFlowsTest.filtered(
+                    DualStackFixture.intent(),
+                    SourceFilterFlowsTest.list("::/0", "10.0.0.0/8"),
+                    SourceFilterFlowsTest.list("10.1.2.3")),
             DualStackFixture.intent().withSlotFunction(SlotFunction.PACKET_MARK),
             sourceNat(IpFamily.IPV6, DatapathType.NETDEV, true),
             sourceNat(IpFamily.IPV4, DatapathType.SYSTEM, false),

@@ -113,6 +113,7 @@ public class SegmentClientPacketsTest {
                 released.datapath(),
                 released.zones(),
                 true,
+                SourceFilters.NONE,
                 released.probes(),
                 Optional.empty());
     }

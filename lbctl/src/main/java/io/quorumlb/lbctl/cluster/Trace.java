@@ -75,6 +75,11 @@ public final class Trace implements SessionCommand {
     /** Prints the VIP's owner and the pool's mode, once for all nodes that agree, and each node's source addresses. */
     private static void showContext(TracePacketResponse response, Page page) {
         response.getTracesList().stream()
+                .map(NodeTrace::getSourceFilter)
+                .filter(result -> !result.isEmpty())
+                .distinct()
+                .forEach(page::line);
+        response.getTracesList().stream()
                 .map(NodeTrace::getVipOwner)
                 .filter(owner -> !owner.isEmpty())
                 .distinct()

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 /** Updates a listener in one revision. */
 @Command(
         description =
-                "Update a listener. Sets the pool, hash fields, affinity, connection rate, when-empty policy and labels"
+                "Update a listener. Sets the pool, hash fields, affinity, connection rate, source filters, when-empty policy and labels"
                         + " in one revision. Omitted options keep their current values.",
         footer = {"# Switch a listener to another pool", "lbctl listener set web-http --pool web-green"})
 public final class ListenerSet implements SessionCommand {
@@ -27,6 +27,12 @@ public final class ListenerSet implements SessionCommand {
 
     @Mixin
     private final ListenerOptions options = new ListenerOptions();
+
+    @Option(names = "--no-allow-list", description = "Stop using the allow list.")
+    private boolean noAllowList;
+
+    @Option(names = "--no-deny-list", description = "Stop using the deny list.")
+    private boolean noDenyList;
 
     @Mixin
     private final LabelUpdateOptions labels = new LabelUpdateOptions();
@@ -42,6 +48,12 @@ public final class ListenerSet implements SessionCommand {
         Listener.Builder listener =
                 before.toBuilder().clearLabels().putAllLabels(labels.applyTo(before.getLabelsMap()));
         pool.ifPresent(listener::setPool);
+        if (noAllowList) {
+            listener.clearAllowList();
+        }
+        if (noDenyList) {
+            listener.clearDenyList();
+        }
         options.applyTo(listener);
         return listener.build();
     }

@@ -73,6 +73,13 @@ public final class ListenerStats implements SessionCommand {
                         entry.getReceived(),
                         entry.getReturned()));
         page.table(listeners);
+        response.getSum().getListenersList().stream()
+                .filter(ListenerCounters::hasFiltered)
+                .forEach(entry -> page.line("%s: source filters dropped %d packets, %.0f per second"
+                        .formatted(
+                                entry.getListener(),
+                                entry.getFiltered().getPackets(),
+                                entry.getFiltered().getPacketsPerSecond())));
         if (name.isEmpty()) {
             Table vips = new Table("VIP", "NODE", ">IN", ">IN/S", ">IN BYTES", ">OUT", ">OUT/S", ">OUT BYTES")
                     .wideOnly("IN BYTES", "OUT BYTES");

@@ -5,10 +5,13 @@ import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.proto.v1.GetClusterStatusRequest;
 import io.quorumlb.proto.v1.ListLoadBalancersRequest;
 import io.quorumlb.proto.v1.ListLoadBalancersResponse;
+import io.quorumlb.proto.v1.ListPrefixListsRequest;
+import io.quorumlb.proto.v1.ListPrefixListsResponse;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.LoadBalancer;
 import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.PrefixList;
 import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.proto.v1.Vip;
 import java.util.List;
@@ -36,6 +39,7 @@ public final class ObjectNames {
                 names(session.read(ObjectPages.listeners()).getListenersList(), Listener::getName);
             case "OWNED-VIP" -> names(session.read(ObjectPages.vips("")).getVipsList(), Vip::getAddress);
             case "LB" -> loadBalancers(session);
+            case "PREFIX-LIST" -> prefixLists(session);
             case "SEGMENT" -> names(session.read(ObjectPages.segments()).getSegmentsList(), Segment::getName);
             // Not ListNodes: a dev cluster has no membership to list.
             case "NODE" ->
@@ -56,6 +60,15 @@ public final class ObjectNames {
 
     private static List<String> pools(Session session) {
         return names(session.read(ObjectPages.pools()).getPoolsList(), Pool::getName);
+    }
+
+    private static List<String> prefixLists(Session session) {
+        var request = ListPrefixListsRequest.newBuilder();
+        var pages = PagedList.of(
+                (stub, token) ->
+                        stub.listPrefixLists(request.setPageToken(token).build()),
+                ListPrefixListsResponse::getNextPageToken);
+        return names(session.read(pages).getPrefixListsList(), PrefixList::getName);
     }
 
     private static List<String> loadBalancers(Session session) {

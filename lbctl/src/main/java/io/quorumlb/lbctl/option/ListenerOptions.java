@@ -1,6 +1,8 @@
 package io.quorumlb.lbctl.option;
 
 import io.quorumlb.lbctl.output.EnumNames;
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.Affinity;
 import io.quorumlb.proto.v1.HashFields;
 import io.quorumlb.proto.v1.Listener;
@@ -37,6 +39,18 @@ public final class ListenerOptions {
                     + " Default: 0, which means no limit.")
     private Optional<Integer> connectionRate = Optional.empty();
 
+    @Option(
+            names = "--allow-list",
+            paramLabel = "PREFIX-LIST",
+            description = "Serve only the clients in this prefix list. Default: all clients.")
+    private Optional<String> allowList = Optional.empty();
+
+    @Option(
+            names = "--deny-list",
+            paramLabel = "PREFIX-LIST",
+            description = "Drop the clients in this prefix list, even if they are allowed. Default: none.")
+    private Optional<String> denyList = Optional.empty();
+
     /**
      * Applies the specified options.
      *
@@ -47,8 +61,21 @@ public final class ListenerOptions {
         affinity.map(value -> EnumNames.parse(Affinity.values(), value, "--affinity"))
                 .ifPresent(listener::setAffinity);
         connectionRate.ifPresent(listener::setMaxNewConnectionsPerSecond);
+        allowList.map(name -> requireList("allow-list", name)).ifPresent(listener::setAllowList);
+        denyList.map(name -> requireList("deny-list", name)).ifPresent(listener::setDenyList);
         whenEmpty
                 .map(value -> EmptyPolicyText.parse(value, "--when-empty"))
                 .ifPresent(parsed -> listener.setWhenEmpty(parsed.policy()).setFallbackPool(parsed.pool()));
+    }
+
+    /** An unset shell variable must not open a listener. */
+    private static String requireList(String option, String name) {
+        if (name.isEmpty()) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "--%1$s is empty: name a prefix list, or remove it with 'lbctl listener set --no-%1$s'"
+                            .formatted(option));
+        }
+        return name;
     }
 }

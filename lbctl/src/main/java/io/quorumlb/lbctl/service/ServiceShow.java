@@ -81,6 +81,12 @@ public final class ServiceShow implements SessionCommand {
             page.line("limit: %d new connections per second and node"
                     .formatted(listener.getMaxNewConnectionsPerSecond()));
         }
+        if (!listener.getAllowList().isEmpty()) {
+            page.line("allow list: " + listener.getAllowList());
+        }
+        if (!listener.getDenyList().isEmpty()) {
+            page.line("deny list: " + listener.getDenyList());
+        }
         new MembersView().show(members, page.blankLine());
         if (!members.getNextPageToken().isEmpty()) {
             page.line("for all members: lbctl member list --pool " + listener.getPool());

@@ -76,7 +76,7 @@ final class ChangePrinter {
     /** Returns the revision that the writing command printed; empty for events that do not change the configuration. */
     private static String revision(CommittedChange entry, ClusterEvent event) {
         return switch (event.getEventCase()) {
-            case SEGMENT, POOL, MEMBER, LISTENER, LOAD_BALANCER, TIMERS, GENERATION ->
+            case SEGMENT, POOL, MEMBER, LISTENER, LOAD_BALANCER, PREFIX_LIST, TIMERS, GENERATION ->
                 ", revision " + Long.toUnsignedString(entry.getChange().getRevision());
             case EMPTINESS, SERVICE, MAINTENANCE, GATEWAY, VIP, SLOT_FUNCTION, FEATURE_LEVEL, NODE, EVENT_NOT_SET -> "";
         };
@@ -149,6 +149,11 @@ final class ChangePrinter {
                         .formatted(
                                 event.getLoadBalancer().getLoadBalancer().getName(),
                                 kindName(event.getLoadBalancer().getKind()));
+            case PREFIX_LIST ->
+                "prefix-list %s %s"
+                        .formatted(
+                                event.getPrefixList().getPrefixList().getName(),
+                                kindName(event.getPrefixList().getKind()));
             case TIMERS -> timers(event.getTimers(), entry.getAppliedMillis());
             case EVENT_NOT_SET ->
                 "unknown - this lbctl does not know the event type: use an lbctl of the same version as the node";

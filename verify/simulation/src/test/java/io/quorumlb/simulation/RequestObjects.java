@@ -40,10 +40,12 @@ final class RequestObjects {
 
     private final World world;
     private final SeededRandom dice;
+    final FilterRequests filters;
 
     RequestObjects(World world, SeededRandom dice) {
         this.world = world;
         this.dice = dice;
+        this.filters = new FilterRequests(world);
     }
 
     /** Returns any value of a protobuf enum except the unspecified one. */
@@ -167,6 +169,7 @@ final class RequestObjects {
         if (dice.percent(20)) {
             listener.setMaxNewConnectionsPerSecond(100 << dice.below(3));
         }
+        filters.addTo(listener);
         String usualVip = world.topology.vip(10).toString();
         if (dice.percent(20)) {
             listener.setLoadBalancer(dice.pick(LOAD_BALANCERS));

@@ -15,12 +15,14 @@ import io.quorumlb.proto.v1.CreateListenerRequest;
 import io.quorumlb.proto.v1.CreateLoadBalancerRequest;
 import io.quorumlb.proto.v1.CreateMemberRequest;
 import io.quorumlb.proto.v1.CreatePoolRequest;
+import io.quorumlb.proto.v1.CreatePrefixListRequest;
 import io.quorumlb.proto.v1.CreateSegmentRequest;
 import io.quorumlb.proto.v1.DeleteCascadeRequest;
 import io.quorumlb.proto.v1.DeleteListenerRequest;
 import io.quorumlb.proto.v1.DeleteLoadBalancerRequest;
 import io.quorumlb.proto.v1.DeleteMemberRequest;
 import io.quorumlb.proto.v1.DeletePoolRequest;
+import io.quorumlb.proto.v1.DeletePrefixListRequest;
 import io.quorumlb.proto.v1.DeleteSegmentRequest;
 import io.quorumlb.proto.v1.DrainAction;
 import io.quorumlb.proto.v1.DrainMemberRequest;
@@ -259,6 +261,9 @@ final class WriteRequests {
                         .setName(loadBalancer)
                         .setState(objects.any(LoadBalancerState.values()));
             case "DeleteLoadBalancer" -> DeleteLoadBalancerRequest.newBuilder().setName(loadBalancer);
+            case "CreatePrefixList" -> CreatePrefixListRequest.newBuilder().setPrefixList(objects.filters.list());
+            case "UpdatePrefixList" -> objects.filters.update();
+            case "DeletePrefixList" -> DeletePrefixListRequest.newBuilder().setName(objects.filters.name());
             case "SetLabels" -> {
                 ObjectKind kind = objects.any(ObjectKind.values());
                 yield SetLabelsRequest.newBuilder()
@@ -270,6 +275,7 @@ final class WriteRequests {
                                     case OBJECT_KIND_MEMBER -> ownPool + "/" + member(ownPool);
                                     case OBJECT_KIND_LISTENER -> listener;
                                     case OBJECT_KIND_LOAD_BALANCER -> loadBalancer;
+                                    case OBJECT_KIND_PREFIX_LIST -> objects.filters.name();
                                     default -> ownPool;
                                 });
             }

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.ObjectMeta;
+import io.quorumlb.consensus.model.PrefixList;
+import io.quorumlb.net.PrefixSet;
 import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.state.DoctorFinding;
 import io.quorumlb.node.core.report.state.FindingCode;
@@ -18,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -65,6 +69,38 @@ class AdmissionTest {
         cluster.log.operator(new Command.DeleteListener("web-http"));
         cluster.run(AUDIT);
         assertEquals(Map.of(), n1.ovs.meters);
+    }
+
+    @Test
+    void prefixListIsInstalledWhileUsedRepairedAndAdoptedAfterARestart() {
+        Supplier<List<Flow>> prefixes = () -> n1.ovs.flows.values().stream()
+                .filter(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.PREFIX)
+                        && flow.key().priority() == 100)
+                .toList();
+        Listener listener = cluster.log.state().model().listeners().find(1).orElseThrow();
+        cluster.log.operator(new Command.CreatePrefixList(
+                new PrefixList(0, "office", PrefixSet.parse(List.of("2001:db8::/32")), ObjectMeta.NONE)));
+        cluster.log.operator(new Command.SetListener("web", listener.withAllowList(Optional.of("office"))));
+        cluster.run(AUDIT);
+        assertEquals(
+                List.of("listener web-http allows no client: its allow list office has no IPv4 prefix"),
+                findings(FindingCode.LISTENER_CLOSED));
+
+        cluster.log.operator(
+                new Command.UpdatePrefixList("office", PrefixSet.parse(List.of("192.0.2.0/24")), PrefixSet.EMPTY));
+        cluster.run(AUDIT);
+        assertEquals(List.of(), findings(FindingCode.LISTENER_CLOSED));
+        n1.ovs.flows.remove(prefixes.get().getFirst().key());
+        cluster.run(AUDIT);
+        assertEquals(2, prefixes.get().size());
+
+        cluster.restartControllers(ClusterFixture.N2);
+        cluster.run(AUDIT);
+        assertEquals(List.of(), cluster.node(ClusterFixture.N2).wanted(NodeEffect.ChangeSwitch.class));
+
+        cluster.log.operator(new Command.SetListener("web", listener));
+        cluster.run(AUDIT);
+        assertEquals(List.of(), prefixes.get());
     }
 
     @Test

@@ -56,6 +56,7 @@ record ObjectRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanne
         rpcs.write(
                 ControlServiceGrpc.getDeleteLoadBalancerMethod(),
                 request -> new Command.DeleteLoadBalancer(Commands.requireName("name", request.getName())));
+        new PrefixListRpcs(rpcs, watch).register();
     }
 
     private Command createPool(CreatePoolRequest request) throws InterruptedException {

@@ -26,6 +26,13 @@ final class TrafficMeters {
     void update(TrafficView view) {
         view.listeners().forEach(of -> {
             Tags tags = tags(of.listener());
+            if (of.listener().filtersSources()) {
+                meters.counter(
+                        "quorumlb.listener.filtered.packets",
+                        "Packets that a listener's allow list or deny list dropped",
+                        tags,
+                        of.filtered().total().packets());
+            }
             packetAndByteCounters(
                     "quorumlb.listener",
                     "per listener and direction",

@@ -27,7 +27,9 @@ public final class CounterSum {
         sum.addAllListeners(merged(
                 nodes.stream().flatMap(node -> node.getListenersList().stream()),
                 ListenerCounters::getListenerId,
-                (one, other) -> one.toBuilder()
+                (one, other) -> (other.hasFiltered()
+                                ? one.toBuilder().setFiltered(plus(one.getFiltered(), other.getFiltered()))
+                                : one.toBuilder())
                         .setReceived(plus(one.getReceived(), other.getReceived()))
                         .setReturned(plus(one.getReturned(), other.getReturned()))
                         .build()));

@@ -84,8 +84,11 @@ public final class CountersCodec {
 
     private static ListenerCounters toWire(TrafficView.OfListener entry, Model model) {
         Listener listener = entry.listener();
-        return ListenerCounters.newBuilder()
-                .setListenerId(listener.id())
+        var counters = ListenerCounters.newBuilder();
+        if (listener.filtersSources()) {
+            counters.setFiltered(toWire(entry.filtered()));
+        }
+        return counters.setListenerId(listener.id())
                 .setListener(listener.name())
                 .setVip(listener.vip().toString())
                 .setProtocol(ModelCodec.toWire(listener, model).getProtocol())

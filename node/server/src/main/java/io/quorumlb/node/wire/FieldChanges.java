@@ -11,13 +11,16 @@ import io.quorumlb.net.SecretHeaders;
 import io.quorumlb.proto.v1.FieldChange;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.PrefixList;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -25,6 +28,8 @@ import java.util.stream.Collectors;
  * automatically.
  */
 public final class FieldChanges {
+    private static final int PREFIXES_SHOWN = 5;
+
     private final List<FieldChange> differences = new ArrayList<>();
 
     private FieldChanges() {}
@@ -64,6 +69,15 @@ public final class FieldChanges {
                             .setAfter(headers(newMonitor.getHeadersMap(), oldMonitor.getHeadersMap()))
                             .build());
                 }
+            } else if (!same
+                    && before instanceof PrefixList oldList
+                    && after instanceof PrefixList newList
+                    && field.getNumber() == PrefixList.PREFIXES_FIELD_NUMBER) {
+                differences.add(FieldChange.newBuilder()
+                        .setField(path + field.getName())
+                        .setBefore(prefixes(oldList.getPrefixesList(), newList.getPrefixesList()))
+                        .setAfter(prefixes(newList.getPrefixesList(), oldList.getPrefixesList()))
+                        .build());
             } else if (!same) {
                 differences.add(FieldChange.newBuilder()
                         .setField(path + field.getName())
@@ -72,6 +86,24 @@ public final class FieldChanges {
                         .build());
             }
         }
+    }
+
+    /** Summarizes a long list by its size and the first prefixes that the other version lacks. */
+    private static String prefixes(List<String> prefixes, List<String> other) {
+        if (prefixes.size() <= PREFIXES_SHOWN) {
+            return String.join(" ", prefixes);
+        }
+        Set<String> common = new HashSet<>(other);
+        List<String> own =
+                prefixes.stream().filter(prefix -> !common.contains(prefix)).toList();
+        String shown = own.stream().limit(PREFIXES_SHOWN).collect(Collectors.joining(" "));
+        return "%d entries%s%s"
+                .formatted(
+                        prefixes.size(),
+                        own.isEmpty() ? "" : " with " + shown,
+                        own.size() > PREFIXES_SHOWN
+                                ? " and %d more that differ".formatted(own.size() - PREFIXES_SHOWN)
+                                : "");
     }
 
     /** Lists headers with their secret values masked, and marks those secrets that differ from the earlier ones. */

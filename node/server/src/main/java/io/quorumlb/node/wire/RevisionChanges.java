@@ -11,6 +11,7 @@ import io.quorumlb.consensus.revision.Configuration;
 import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.consensus.wire.LoadBalancerCodec;
 import io.quorumlb.consensus.wire.ModelCodec;
+import io.quorumlb.consensus.wire.PrefixListCodec;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.proto.v1.ChangeVerb;
 import io.quorumlb.proto.v1.FieldChange;
@@ -55,6 +56,11 @@ public final class RevisionChanges {
                 old.loadBalancers(),
                 now.loadBalancers(),
                 (loadBalancer, _) -> LoadBalancerCodec.toWire(loadBalancer));
+        changes.add(
+                ObjectKind.PREFIX_LIST,
+                old.prefixLists(),
+                now.prefixLists(),
+                (list, _) -> PrefixListCodec.toWire(list));
         changes.add(ObjectKind.LISTENER, old.listeners(), now.listeners(), ModelCodec::toWire);
         return List.copyOf(changes.result);
     }

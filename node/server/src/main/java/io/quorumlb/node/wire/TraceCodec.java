@@ -1,9 +1,11 @@
 package io.quorumlb.node.wire;
 
 import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.wire.WireEnum;
 import io.quorumlb.consensus.wire.WireEnums;
@@ -16,6 +18,9 @@ import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.PacketWay;
 import io.quorumlb.proto.v1.SlotSource;
 import io.quorumlb.proto.v1.TracedPacket;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Converts packets to be traced, and their traces. */
 public final class TraceCodec {
@@ -58,6 +63,13 @@ public final class TraceCodec {
         VipOwner owner = cluster.vipOwners().get(packet.destination());
         return toWire(trace, cluster.model()).toBuilder()
                 .setVipOwner(owner == null ? "" : owner.node().value())
+                .setSourceFilter(trace.traced()
+                        .or(trace::predicted)
+                        .filter(path -> path.listener().isPresent())
+                        .flatMap(path ->
+                                cluster.model().listeners().find(path.listener().getAsInt()))
+                        .map(listener -> describeFilter(listener, packet.source(), cluster.model()))
+                        .orElse(""))
                 .build();
     }
 
@@ -79,6 +91,28 @@ public final class TraceCodec {
             }
         });
         return message.build();
+    }
+
+    private static String describeFilter(Listener listener, IpAddress client, Model model) {
+        return Stream.of(
+                        listener.allowList()
+                                .flatMap(model::prefixList)
+                                .map(list -> "allow " + describeMatch(list, client)),
+                        listener.denyList()
+                                .flatMap(model::prefixList)
+                                .map(list -> "deny " + describeMatch(list, client)))
+                .flatMap(Optional::stream)
+                .collect(Collectors.joining("; "));
+    }
+
+    private static String describeMatch(PrefixList list, IpAddress client) {
+        return "list %s: %s"
+                .formatted(
+                        list.name(),
+                        list.prefixes()
+                                .match(client)
+                                .map(prefix -> prefix + " matches")
+                                .orElse("no prefix matches"));
     }
 
     private static void addSources(

@@ -4,7 +4,7 @@ import { enumLabel, formatTime } from './format.js';
 const EVENTS_SHOWN_MAX = 3;
 
 /** @type {(keyof Api.Event)[]} */
-const OBJECTS = ['segment', 'pool', 'member', 'listener', 'loadBalancer'];
+const OBJECTS = ['segment', 'pool', 'member', 'listener', 'loadBalancer', 'prefixList'];
 
 /**
  * Returns true if the events come from a write, and not from the nodes' observations.
@@ -45,6 +45,7 @@ const TEXTS = {
   member: ({ kind, member }) => object(kind, 'member', `${member.pool}/${member.name}`),
   listener: ({ kind, listener }) => object(kind, 'service', listener.name),
   loadBalancer: ({ kind, loadBalancer }) => object(kind, 'load balancer', loadBalancer.name),
+  prefixList: ({ kind, prefixList }) => object(kind, 'prefix list', prefixList.name),
   generation: ({ pool, eligible, members }) => `pool ${pool}: ${eligible} of ${members} members eligible`,
   emptiness: ({ pool, empty }) => (empty ? `pool ${pool} is empty` : `pool ${pool} is no longer empty`),
   service: ({ node, inService }) => `node ${node} is ${inService ? 'in' : 'out of'} service`,

@@ -116,6 +116,9 @@ class WriteRetryTest {
         write("SetSlotFunction", "slot_function: SLOT_FUNCTION_MULTIPATH");
         write("DeleteListener", "name: 'shop'");
         write("DeleteLoadBalancer", "name: 'shop'");
+        write("CreatePrefixList", "prefix_list { name: 'office' prefixes: '192.0.2.0/24' }");
+        write("UpdatePrefixList", "name: 'office' remove: '192.0.2.0/24'");
+        write("DeletePrefixList", "name: 'office'");
         write("DeleteCascade", "kind: OBJECT_KIND_POOL name: 'idle'");
         write("DeleteMember", "pool: 'spare' member: 'be3'");
         write("DeletePool", "name: 'spare'");

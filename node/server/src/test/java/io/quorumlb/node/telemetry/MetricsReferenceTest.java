@@ -76,7 +76,8 @@ class MetricsReferenceTest {
                 TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3));
         Pool counted = TestObjects.pool(1, "counted", HashAlgoVersion.V2, 256, pool.monitor());
         TrafficView traffic = SampleReports.traffic(
-                TestObjects.listener(1, "http", Ipv4Address.parse("10.99.0.10"), Protocol.TCP, 80, 1));
+                TestObjects.listener(1, "http", Ipv4Address.parse("10.99.0.10"), Protocol.TCP, 80, 1)
+                        .withDenyList(Optional.of("blocked")));
         var drained = new PoolHealth.MemberHealth(
                 traffic.members().getFirst().member(), false, false, Optional.of(true), 1, OptionalInt.of(0));
         try (var node = new MeteredNode()) {

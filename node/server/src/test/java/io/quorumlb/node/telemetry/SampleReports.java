@@ -97,7 +97,7 @@ final class SampleReports {
         List<TrafficView.OfListener> ofListeners = new ArrayList<>();
         List<TrafficView.OfMember> ofMembers = new ArrayList<>();
         for (Listener listener : listeners) {
-            ofListeners.add(new TrafficView.OfListener(listener, packets(10 + listener.id()), packets(20)));
+            ofListeners.add(new TrafficView.OfListener(listener, packets(10 + listener.id()), packets(3), packets(20)));
             ofMembers.add(new TrafficView.OfMember(listener, be1, packets(7), packets(8)));
         }
         return new TrafficView(

@@ -27,9 +27,11 @@ class ManifestReferenceTest {
             members: [{name: m, pool: p, segment: s, address: "10.20.0.2:80"}]
             listeners: [{name: l, vip: 10.99.0.1, port: 80, pool: p}]
             loadBalancers: [{name: lb, vip: 10.99.0.2}]
+            prefixLists: [{name: office}]
             """;
 
-    private final ProtoComments comments = new ProtoComments("quorumlb/v1/model.proto", "quorumlb/v1/site.proto");
+    private final ProtoComments comments =
+            new ProtoComments("quorumlb/v1/model.proto", "quorumlb/v1/prefix_list.proto", "quorumlb/v1/site.proto");
 
     ManifestReferenceTest() throws IOException {}
 

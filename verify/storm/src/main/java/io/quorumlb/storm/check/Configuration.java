@@ -7,6 +7,7 @@ import io.quorumlb.proto.v1.Gateway;
 import io.quorumlb.proto.v1.HeldAs;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.PrefixList;
 import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.proto.v1.TimedMember;
 import java.util.HashMap;
@@ -54,6 +55,10 @@ record Configuration(Map<ObjectKey, Message> objects, Map<ObjectKey, HeldAs> hol
                         new Change(
                                 event.getLoadBalancer().getKind(),
                                 event.getLoadBalancer().getLoadBalancer());
+                    case PREFIX_LIST ->
+                        new Change(
+                                event.getPrefixList().getKind(),
+                                event.getPrefixList().getPrefixList());
                     default -> null;
                 });
     }
@@ -150,6 +155,10 @@ record Configuration(Map<ObjectKey, Message> objects, Map<ObjectKey, HeldAs> hol
             return pool.toBuilder()
                     .setMonitor(pool.getMonitor().toBuilder().clearHeaders())
                     .build();
+        }
+        if (plain instanceof PrefixList list) {
+            // Watches omit them.
+            return list.toBuilder().clearPrefixes().build();
         }
         if (plain instanceof Segment segment) {
             Segment.Builder builder = segment.toBuilder();

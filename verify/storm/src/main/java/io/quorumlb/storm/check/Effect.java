@@ -7,12 +7,14 @@ import io.quorumlb.proto.v1.CreateListenerRequest;
 import io.quorumlb.proto.v1.CreateLoadBalancerRequest;
 import io.quorumlb.proto.v1.CreateMemberRequest;
 import io.quorumlb.proto.v1.CreatePoolRequest;
+import io.quorumlb.proto.v1.CreatePrefixListRequest;
 import io.quorumlb.proto.v1.CreateSegmentRequest;
 import io.quorumlb.proto.v1.DeleteCascadeRequest;
 import io.quorumlb.proto.v1.DeleteListenerRequest;
 import io.quorumlb.proto.v1.DeleteLoadBalancerRequest;
 import io.quorumlb.proto.v1.DeleteMemberRequest;
 import io.quorumlb.proto.v1.DeletePoolRequest;
+import io.quorumlb.proto.v1.DeletePrefixListRequest;
 import io.quorumlb.proto.v1.DeleteSegmentRequest;
 import io.quorumlb.proto.v1.DrainMemberRequest;
 import io.quorumlb.proto.v1.EnableMemberRequest;
@@ -31,6 +33,7 @@ import io.quorumlb.proto.v1.SetPoolMinEligibleRequest;
 import io.quorumlb.proto.v1.UndoRequest;
 import io.quorumlb.proto.v1.UpdateMemberRequest;
 import io.quorumlb.proto.v1.UpdatePoolRequest;
+import io.quorumlb.proto.v1.UpdatePrefixListRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +73,11 @@ record Effect(ObjectKey key, Verb verb, Map<String, Optional<Object>> values, Se
                     case CreateMemberRequest it -> put(Verb.CREATE, it.getMember());
                     case CreateListenerRequest it -> put(Verb.CREATE, it.getListener());
                     case CreateLoadBalancerRequest it -> put(Verb.CREATE, it.getLoadBalancer());
+                    case CreatePrefixListRequest it -> put(Verb.CREATE, it.getPrefixList());
+                    case UpdatePrefixListRequest it ->
+                        touch(new ObjectKey(ObjectKind.OBJECT_KIND_PREFIX_LIST, it.getName()), "prefixes");
+                    case DeletePrefixListRequest it ->
+                        delete(new ObjectKey(ObjectKind.OBJECT_KIND_PREFIX_LIST, it.getName()));
                     case DeleteSegmentRequest it -> delete(new ObjectKey(ObjectKind.OBJECT_KIND_SEGMENT, it.getName()));
                     case DeletePoolRequest it -> delete(ObjectKey.pool(it.getName()));
                     case DeleteMemberRequest it -> delete(ObjectKey.member(it.getPool(), it.getMember()));
@@ -136,6 +144,7 @@ record Effect(ObjectKey key, Verb verb, Map<String, Optional<Object>> values, Se
                                 apply.getSite().getPoolsList(),
                                 apply.getSite().getMembersList(),
                                 apply.getSite().getListenersList(),
+                                apply.getSite().getPrefixListsList(),
                                 apply.getSite().getLoadBalancersList())
                         .<Message>flatMap(List::stream)
                         .map(object -> put(Verb.PUT, object))

@@ -5,6 +5,7 @@ import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.ObjectKind;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.PrefixList;
 import io.quorumlb.proto.v1.Segment;
 import java.util.Locale;
 
@@ -16,6 +17,7 @@ record ObjectKey(ObjectKind kind, String name) {
             case Pool pool -> pool(pool.getName());
             case Listener listener -> new ObjectKey(ObjectKind.OBJECT_KIND_LISTENER, listener.getName());
             case Segment segment -> new ObjectKey(ObjectKind.OBJECT_KIND_SEGMENT, segment.getName());
+            case PrefixList list -> new ObjectKey(ObjectKind.OBJECT_KIND_PREFIX_LIST, list.getName());
             default -> new ObjectKey(ObjectKind.OBJECT_KIND_LOAD_BALANCER, Fields.text(object, "name"));
         };
     }

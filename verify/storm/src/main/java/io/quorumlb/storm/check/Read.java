@@ -54,7 +54,7 @@ record Read(Call call, Message request, Message response, boolean linearizable, 
     /** Returns the objects that the response shows. */
     List<Message> objects() {
         Message holder = response instanceof ExportResponse export ? export.getSite() : response;
-        return Stream.of("segments", "pools", "members", "listeners", "load_balancers")
+        return Stream.of("segments", "pools", "members", "listeners", "load_balancers", "prefix_lists")
                 .flatMap(field -> Fields.get(holder, field).stream())
                 .flatMap(list -> ((List<?>) list).stream())
                 .map(item -> item instanceof MemberStatus status ? status.getMember() : (Message) item)

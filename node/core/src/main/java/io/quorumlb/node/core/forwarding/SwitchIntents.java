@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.pool.ListenerWayChange.Held;
 import io.quorumlb.consensus.pool.PoolGeneration;
@@ -17,6 +18,7 @@ import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.PrefixSet;
 import io.quorumlb.node.core.install.state.BuiltTable;
 import io.quorumlb.node.core.install.state.IntentParts;
 import io.quorumlb.node.core.memo.DecisionInputs;
@@ -33,6 +35,7 @@ import io.quorumlb.ovs.pipeline.Handover;
 import io.quorumlb.ovs.pipeline.Port;
 import io.quorumlb.ovs.pipeline.ReadBack;
 import io.quorumlb.ovs.pipeline.SegmentPort;
+import io.quorumlb.ovs.pipeline.SourceFilters;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
@@ -46,6 +49,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Computes the desired switch state from the committed state and this node's network state. */
@@ -281,6 +285,7 @@ public final class SwitchIntents {
                 step.settings.datapath(),
                 step.settings.conntrackZones(),
                 step.log.cluster().featureLevel() >= SEGMENT_CLIENTS_LEVEL,
+                step.datapath.parts().filters(),
                 VipProbePaths.desired(step, snapshot, segments),
                 ReplicationPaths.desired(step, segments)));
     }
@@ -291,16 +296,38 @@ public final class SwitchIntents {
         var moving = step.log.cluster().handovers().listeners();
         // Only a listener in a handover depends on which pools are served.
         var inputs = moving.isEmpty()
-                ? DecisionInputs.of(model.listeners(), model.pools())
-                : DecisionInputs.of(model.listeners(), model.pools(), moving, step.datapath.serving());
+                ? DecisionInputs.of(model.listeners(), model.pools(), model.prefixLists())
+                : DecisionInputs.of(
+                        model.listeners(), model.pools(), model.prefixLists(), moving, step.datapath.serving());
         IntentParts parts = step.datapath.parts();
         if (!inputs.isSameAs(parts.listenerInputs())) {
             step.datapath = step.datapath.withParts(parts.withListenerInputs(inputs)
+                    .withFilters(filters(model))
                     .withListeners(model.listeners().values().stream()
                             .map(listener -> served(step, listener))
                             .toList()));
         }
         return step.datapath.parts().listeners();
+    }
+
+    private static SourceFilters filters(Model model) {
+        SortedMap<Integer, SourceFilters.Filter> listeners = new TreeMap<>();
+        SortedMap<Integer, PrefixSet> lists = new TreeMap<>();
+        Function<String, Integer> use = name -> {
+            PrefixList list = model.prefixList(name).orElseThrow();
+            lists.put(list.id(), list.prefixes());
+            return list.id();
+        };
+        for (Listener listener : model.listeners().values()) {
+            if (listener.filtersSources()) {
+                listeners.put(
+                        listener.id(),
+                        new SourceFilters.Filter(
+                                listener.allowList().map(use),
+                                listener.denyList().map(use)));
+            }
+        }
+        return new SourceFilters(listeners, lists);
     }
 
     /** Returns a listener as the switch must serve it. During step 1 of a change it keeps its former pool and hash. */

@@ -49,6 +49,7 @@ public final class TrafficCounters {
     private static boolean exists(ClusterState cluster, FlowCounterKey counted) {
         Model model = cluster.model();
         return switch (counted) {
+            case FlowCounterKey.Filtered(int listener) -> model.listeners().containsKey(listener);
             case FlowCounterKey.Received(int listener) -> model.listeners().containsKey(listener);
             case FlowCounterKey.Forwarded(int listener, int member) ->
                 model.listeners().containsKey(listener) && present(model, member);
@@ -149,6 +150,7 @@ public final class TrafficCounters {
                     leaving(cluster, member)
                             .ifPresent(found -> leaving.add(new OfLeaving(found, openConnections(counters, member))));
                 case FlowCounterKey.Received _,
+                        FlowCounterKey.Filtered _,
                         FlowCounterKey.Forwarded _,
                         FlowCounterKey.Echoed _,
                         FlowCounterKey.Copies _,
@@ -165,7 +167,11 @@ public final class TrafficCounters {
             var both = new OfVip(
                     counters.rated(new FlowCounterKey.Received(listener.id())),
                     answered.getOrDefault(listener.id(), RatedCount.ZERO));
-            ofListeners.add(new OfListener(listener, both.received(), both.returned()));
+            ofListeners.add(new OfListener(
+                    listener,
+                    both.received(),
+                    counters.rated(new FlowCounterKey.Filtered(listener.id())),
+                    both.returned()));
             ofVips.merge(listener.vip(), both, OfVip::plus);
             for (int pool : cluster.poolsReachedBy(listener)) {
                 for (Member member : model.presentMembersOf(pool)) {

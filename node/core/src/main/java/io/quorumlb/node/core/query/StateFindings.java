@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.query;
 
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.Forwarding;
@@ -52,6 +53,7 @@ public final class StateFindings {
         findings.checkRepairs(now);
         findings.checkSourcePorts(now);
         findings.checkRefusedClients(now);
+        findings.checkSourceFilters();
         findings.checkSlotFunction(now);
         state.datapath().setup().database().ifPresent(findings::checkDatabase);
         findings.checkBgpSessions();
@@ -131,6 +133,13 @@ public final class StateFindings {
                                         now.since(at).toSeconds()));
             }
         });
+    }
+
+    private void checkSourceFilters() {
+        Model model = state.cluster().model();
+        model.listeners().values().stream()
+                .flatMap(listener -> model.closedByFilter(listener).stream())
+                .forEach(message -> found.add(new DoctorFinding("", FindingCode.LISTENER_CLOSED, message)));
     }
 
     private void checkRefusedClients(MonotonicTime now) {

@@ -26,6 +26,7 @@ import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.LoadBalancer;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.PrefixList;
 import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.proto.v1.Site;
 import java.util.ArrayList;
@@ -207,6 +208,9 @@ final class ApplyErrors {
                 members.removeIf(member -> member.getSegment().equals(segment.getName()));
             case LoadBalancer owner ->
                 listeners.removeIf(listener -> listener.getLoadBalancer().equals(owner.getName()));
+            case PrefixList list ->
+                listeners.removeIf(listener ->
+                        List.of(listener.getAllowList(), listener.getDenyList()).contains(list.getName()));
             default -> {
                 // Nothing refers to a member or a listener.
             }

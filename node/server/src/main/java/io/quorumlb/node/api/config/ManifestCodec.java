@@ -9,9 +9,11 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.wire.LoadBalancerCodec;
 import io.quorumlb.consensus.wire.ModelCodec;
+import io.quorumlb.consensus.wire.PrefixListCodec;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.net.IpAddress;
@@ -79,7 +81,10 @@ public final class ManifestCodec {
                     message.getPoolsList().stream().map(sites::pool).toList(),
                     message.getMembersList().stream().map(sites::member).toList(),
                     message.getListenersList().stream().map(sites::listener).toList(),
-                    loadBalancers);
+                    loadBalancers,
+                    message.getPrefixListsList().stream()
+                            .map(ManifestCodec::prefixList)
+                            .toList());
         } catch (IllegalArgumentException e) {
             throw ApiErrors.invalid("site", String.valueOf(e.getMessage()));
         }
@@ -140,6 +145,11 @@ public final class ManifestCodec {
                 validated(path, () -> ModelCodec.fromWire(cleared.build())));
     }
 
+    private static PrefixList prefixList(io.quorumlb.proto.v1.PrefixList message) {
+        var cleared = message.toBuilder().clearId().clearRevision().build();
+        return validated("prefix_lists[%s]".formatted(message.getName()), () -> PrefixListCodec.fromWire(cleared));
+    }
+
     private LoadBalancer loadBalancer(io.quorumlb.proto.v1.LoadBalancer message) {
         String path = "load_balancers[%s]".formatted(message.getName());
         var cleared = message.toBuilder().clearId().clearRevision();
@@ -194,6 +204,7 @@ public final class ManifestCodec {
         site.listeners()
                 .forEach(desired -> message.addListeners(ModelCodec.toWire(desired.listener(), desired.pool())));
         site.loadBalancers().forEach(loadBalancer -> message.addLoadBalancers(LoadBalancerCodec.toWire(loadBalancer)));
+        site.prefixLists().forEach(list -> message.addPrefixLists(PrefixListCodec.toWire(list)));
         return message.build();
     }
 

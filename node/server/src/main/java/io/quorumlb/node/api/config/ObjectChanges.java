@@ -3,6 +3,7 @@ package io.quorumlb.node.api.config;
 import com.google.protobuf.Message;
 import io.quorumlb.consensus.manifest.ManifestPlan;
 import io.quorumlb.consensus.manifest.PlannedChange;
+import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.wire.WireEnums;
@@ -31,7 +32,10 @@ final class ObjectChanges {
         if (plan.changes().isEmpty()) {
             return List.of();
         }
-        var changes = new ObjectChanges(before, after);
+        // Large lists are costly to convert.
+        var changes = before.prefixLists().equals(after.prefixLists())
+                ? new ObjectChanges(before.withPrefixLists(IdMap.empty()), after.withPrefixLists(IdMap.empty()))
+                : new ObjectChanges(before, after);
         return plan.changes().stream().map(changes::toWire).toList();
     }
 
@@ -45,6 +49,7 @@ final class ObjectChanges {
         site.getListenersList().forEach(object -> objects.put(key(ObjectKind.LISTENER, object.getName()), object));
         site.getLoadBalancersList()
                 .forEach(object -> objects.put(key(ObjectKind.LOAD_BALANCER, object.getName()), object));
+        site.getPrefixListsList().forEach(object -> objects.put(key(ObjectKind.PREFIX_LIST, object.getName()), object));
         return objects;
     }
 

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
  * rejection texts must be identical on all nodes and versions, so the responding node adds the hints.
  */
 public final class ErrorHints {
-    private static final Pattern MISSING =
-            Pattern.compile("(segment|pool|member|listener|load balancer) '([^']*)'(?: (?:in|of) pool '([^']*)')?"
+    private static final Pattern MISSING = Pattern.compile(
+            "(segment|pool|member|listener|load balancer|prefix list) '([^']*)'(?: (?:in|of) pool '([^']*)')?"
                     + " does not exist$");
     private static final Pattern TAKEN = Pattern.compile("(\\S.*) as (?:that of )?(.+) exists already$");
 
@@ -54,6 +54,7 @@ public final class ErrorHints {
             case "pool" -> names(model.pools().values());
             case "listener" -> names(model.listeners().values());
             case "load balancer" -> names(model.loadBalancers().values());
+            case "prefix list" -> names(model.prefixLists().values());
             default ->
                 pool == null
                         ? List.of()

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.machine.Command.Service;
 import io.quorumlb.consensus.wire.LoadBalancerCodec;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.consensus.wire.NodesCodec;
+import io.quorumlb.consensus.wire.PrefixListCodec;
 import io.quorumlb.consensus.wire.TimersCodec;
 import io.quorumlb.consensus.wire.WireEnum;
 import io.quorumlb.consensus.wire.WireEnums;
@@ -21,6 +22,7 @@ import io.quorumlb.proto.v1.LoadBalancerEvent;
 import io.quorumlb.proto.v1.MaintenanceEvent;
 import io.quorumlb.proto.v1.MemberEvent;
 import io.quorumlb.proto.v1.PoolEvent;
+import io.quorumlb.proto.v1.PrefixListEvent;
 import io.quorumlb.proto.v1.SegmentEvent;
 import io.quorumlb.proto.v1.ServiceEvent;
 import io.quorumlb.proto.v1.TimedMember;
@@ -58,6 +60,10 @@ final class WatchCodec {
                 event.setListener(ListenerEvent.newBuilder()
                         .setKind(KIND.toWire(kind))
                         .setListener(ModelCodec.toWire(listener, pool)));
+            case ClusterChange.PrefixListChanged(var kind, var list) ->
+                event.setPrefixList(PrefixListEvent.newBuilder()
+                        .setKind(KIND.toWire(kind))
+                        .setPrefixList(PrefixListCodec.toWire(list)));
             case ClusterChange.LoadBalancerChanged(var kind, var owner) ->
                 event.setLoadBalancer(LoadBalancerEvent.newBuilder()
                         .setKind(KIND.toWire(kind))

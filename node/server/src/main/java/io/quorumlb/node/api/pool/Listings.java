@@ -14,6 +14,7 @@ import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.consensus.wire.LoadBalancerCodec;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.consensus.wire.MonitorCodec;
+import io.quorumlb.consensus.wire.PrefixListCodec;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.node.api.error.ApiErrors;
@@ -31,6 +32,7 @@ import io.quorumlb.proto.v1.ListListenersResponse;
 import io.quorumlb.proto.v1.ListLoadBalancersResponse;
 import io.quorumlb.proto.v1.ListMembersResponse;
 import io.quorumlb.proto.v1.ListPoolsResponse;
+import io.quorumlb.proto.v1.ListPrefixListsResponse;
 import io.quorumlb.proto.v1.ListSegmentsResponse;
 import io.quorumlb.proto.v1.MemberObservation;
 import io.quorumlb.proto.v1.MemberShare;
@@ -101,6 +103,16 @@ public final class Listings {
                         .filter(listener -> model.hashOf(listener) != listener.hash())
                         .map(listener -> listener.name())
                         .toList())
+                .build();
+    }
+
+    public static ListPrefixListsResponse prefixLists(NodeState state, ListQuery query) {
+        var page = query.page(List.copyOf(state.cluster().model().prefixLists().values()));
+        return ListPrefixListsResponse.newBuilder()
+                .setRevision(state.cluster().revision())
+                .setNextPageToken(page.next())
+                .addAllPrefixLists(
+                        page.objects().stream().map(PrefixListCodec::toWire).toList())
                 .build();
     }
 

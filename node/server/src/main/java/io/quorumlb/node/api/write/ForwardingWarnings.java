@@ -43,6 +43,7 @@ public final class ForwardingWarnings {
         if (!state.settings().bgp()) {
             found.findUnannouncedVips(state.settings().self());
         }
+        found.warnings.addAll(FilterWarnings.between(found.before, found.after));
         found.findModeChanges();
         found.findListenerChanges();
         found.warnings.addAll(FormerPoolWarnings.between(state.cluster(), after));

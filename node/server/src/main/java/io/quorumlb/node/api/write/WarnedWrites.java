@@ -4,9 +4,11 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.LoadBalancerCommands;
 import io.quorumlb.node.api.request.MemberCommands;
+import io.quorumlb.node.api.request.PrefixListCommands;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.proto.v1.CreateListenerRequest;
 import io.quorumlb.proto.v1.CreateListenerResponse;
@@ -21,6 +23,8 @@ import io.quorumlb.proto.v1.SetMemberCeilingRequest;
 import io.quorumlb.proto.v1.SetMemberCeilingResponse;
 import io.quorumlb.proto.v1.SetMemberWeightRequest;
 import io.quorumlb.proto.v1.SetMemberWeightResponse;
+import io.quorumlb.proto.v1.UpdatePrefixListRequest;
+import io.quorumlb.proto.v1.UpdatePrefixListResponse;
 import java.util.List;
 
 /** Plans the single-object writes whose responses carry {@link Warnings}. */
@@ -70,6 +74,16 @@ public final class WarnedWrites {
                 DeletePoolResponse.newBuilder()
                         .addAllWarnings(FormerPoolWarnings.between(
                                 cluster, StateMachine.apply(cluster, command).state()))
+                        .build());
+    }
+
+    public static WritePlan of(UpdatePrefixListRequest request, ClusterState cluster) {
+        Command command = PrefixListCommands.update(request);
+        Model after = StateMachine.apply(cluster, command).state().model();
+        return WritePlan.of(
+                command,
+                UpdatePrefixListResponse.newBuilder()
+                        .addAllWarnings(FilterWarnings.between(cluster.model(), after))
                         .build());
     }
 

@@ -9,12 +9,14 @@ import io.quorumlb.proto.v1.CreateListenerRequest;
 import io.quorumlb.proto.v1.CreateLoadBalancerRequest;
 import io.quorumlb.proto.v1.CreateMemberRequest;
 import io.quorumlb.proto.v1.CreatePoolRequest;
+import io.quorumlb.proto.v1.CreatePrefixListRequest;
 import io.quorumlb.proto.v1.CreateSegmentRequest;
 import io.quorumlb.proto.v1.DeleteCascadeRequest;
 import io.quorumlb.proto.v1.DeleteListenerRequest;
 import io.quorumlb.proto.v1.DeleteLoadBalancerRequest;
 import io.quorumlb.proto.v1.DeleteMemberRequest;
 import io.quorumlb.proto.v1.DeletePoolRequest;
+import io.quorumlb.proto.v1.DeletePrefixListRequest;
 import io.quorumlb.proto.v1.DeleteSegmentRequest;
 import io.quorumlb.proto.v1.DrainMemberRequest;
 import io.quorumlb.proto.v1.DrainSpec;
@@ -37,6 +39,7 @@ import io.quorumlb.proto.v1.ObjectKind;
 import io.quorumlb.proto.v1.OverrideGuardsRequest;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.PoolGuards;
+import io.quorumlb.proto.v1.PrefixList;
 import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.ReleaseMemberRequest;
 import io.quorumlb.proto.v1.RollbackPoolRequest;
@@ -54,6 +57,7 @@ import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.UndoRequest;
 import io.quorumlb.proto.v1.UpdateMemberRequest;
 import io.quorumlb.proto.v1.UpdatePoolRequest;
+import io.quorumlb.proto.v1.UpdatePrefixListRequest;
 import io.quorumlb.storm.history.Call;
 import io.quorumlb.storm.run.plan.Dice;
 import io.quorumlb.storm.run.plan.Layout;
@@ -80,6 +84,7 @@ final class ScratchWrites {
     private static final String REGISTER = Service.PREFIX + "register";
 
     private static final String LOAD_BALANCER = Service.PREFIX + "lb";
+    private static final String PREFIX_LIST = Service.PREFIX + "list";
     private static final String SEGMENT = Service.PREFIX + "segment";
     private static final List<String> MEMBERS = List.of("be1", "be2", "be3");
 
@@ -182,6 +187,11 @@ final class ScratchWrites {
                 () -> DeleteListenerRequest.newBuilder().setName(POOL),
                 () -> SetListenerWhenEmptyRequest.newBuilder().setListener(POOL).setWhenEmpty(emptyPolicy()),
                 () -> CreateLoadBalancerRequest.newBuilder().setLoadBalancer(loadBalancer()),
+                () -> CreatePrefixListRequest.newBuilder().setPrefixList(prefixList()),
+                () -> UpdatePrefixListRequest.newBuilder()
+                        .setName(PREFIX_LIST)
+                        .addAdd("198.51.100." + dice.between(1, 254)),
+                () -> DeletePrefixListRequest.newBuilder().setName(PREFIX_LIST),
                 () -> SetLoadBalancerRequest.newBuilder()
                         .setName(LOAD_BALANCER)
                         .setDescription(uniqueValue())
@@ -290,6 +300,14 @@ final class ScratchWrites {
                 .setPool(POOL)
                 .setWhenEmpty(emptyPolicy())
                 .putAllLabels(labels())
+                .build();
+    }
+
+    private PrefixList prefixList() {
+        return PrefixList.newBuilder()
+                .setName(PREFIX_LIST)
+                .addPrefixes("2001:db8::/32")
+                .putLabels("value", uniqueValue())
                 .build();
     }
 

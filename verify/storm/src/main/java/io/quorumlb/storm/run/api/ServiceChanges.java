@@ -10,6 +10,7 @@ import io.quorumlb.proto.v1.EnableMemberRequest;
 import io.quorumlb.proto.v1.HeldAs;
 import io.quorumlb.proto.v1.HoldMemberRequest;
 import io.quorumlb.proto.v1.MoveVipRequest;
+import io.quorumlb.proto.v1.PrefixList;
 import io.quorumlb.proto.v1.RebalanceVipsRequest;
 import io.quorumlb.proto.v1.ReleaseMemberRequest;
 import io.quorumlb.proto.v1.SetMemberCeilingRequest;
@@ -79,6 +80,7 @@ final class ServiceChanges {
                     UpgradePoolRequest.newBuilder().setPool(service.pool()).setSlots(slots),
                     UpgradePoolRequest.newBuilder().setPool(service.pool()).setSlots(Service.SLOTS)));
         }
+        kinds.add(service -> filters(service, dice));
         if (plan.layout() == Layout.FLAT) {
             for (String node : Layout.NODES) {
                 kinds.add(service -> new Change(
@@ -87,6 +89,26 @@ final class ServiceChanges {
             }
         }
         return new ServiceChanges(plan, dice, kinds);
+    }
+
+    /** Gives a service lists that admit all of the lab's clients, so any lost packet is a finding. */
+    private static Change filters(Service service, Dice dice) {
+        PrefixList allowed = PrefixList.newBuilder()
+                .setName(Service.PREFIX + "allowed")
+                .addPrefixes("0.0.0.0/0")
+                .addPrefixes("::/0")
+                .build();
+        PrefixList.Builder denied = PrefixList.newBuilder().setName(Service.PREFIX + "denied");
+        for (int host = dice.between(1, 50); host > 0; host--) {
+            denied.addPrefixes("203.0.113." + host).addPrefixes("2001:db8::" + host);
+        }
+        Site.Builder site = Site.newBuilder().addPrefixLists(allowed).addPrefixLists(denied);
+        service.listeners()
+                .forEach(listener -> site.addListeners(
+                        listener.toBuilder().setAllowList(allowed.getName()).setDenyList(denied.getName())));
+        return new Change(
+                ApplyRequest.newBuilder().setSite(site),
+                ApplyRequest.newBuilder().setSite(Site.newBuilder().addAllListeners(service.listeners())));
     }
 
     /** Returns the next change. Every kind is drawn before one repeats. */

@@ -3,6 +3,7 @@ package io.quorumlb.storm.run.lab;
 import com.google.protobuf.Message;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.DeleteCascadeRequest;
+import io.quorumlb.proto.v1.DeletePrefixListRequest;
 import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.GetClusterStatusRequest;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
@@ -174,6 +175,10 @@ public final class LabSetup {
         Site site = export(api);
         site.getPoolsList().forEach(pool -> delete(api, ObjectKind.OBJECT_KIND_POOL, pool.getName()));
         site.getLoadBalancersList().forEach(lb -> delete(api, ObjectKind.OBJECT_KIND_LOAD_BALANCER, lb.getName()));
+        site.getPrefixListsList().stream()
+                .filter(list -> list.getName().startsWith(Service.PREFIX))
+                .forEach(
+                        list -> commit(api, DeletePrefixListRequest.newBuilder().setName(list.getName())));
         site.getSegmentsList().forEach(segment -> delete(api, ObjectKind.OBJECT_KIND_SEGMENT, segment.getName()));
     }
 

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.install.state;
 
 import io.quorumlb.node.core.memo.DecisionInputs;
+import io.quorumlb.ovs.pipeline.SourceFilters;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
@@ -13,13 +14,18 @@ import java.util.TreeSet;
  *
  * @param poolsWithDeleted the served pools that have a member which is no longer configured
  * @param listeners the served listeners
+ * @param filters their allow and deny lists
  * @param listenerInputs the inputs from which the listeners were derived
  */
 @RecordBuilder
 public record IntentParts(
-        SortedSet<Integer> poolsWithDeleted, List<ServedListener> listeners, DecisionInputs listenerInputs)
+        SortedSet<Integer> poolsWithDeleted,
+        List<ServedListener> listeners,
+        SourceFilters filters,
+        DecisionInputs listenerInputs)
         implements IntentPartsBuilder.With {
-    static final IntentParts NONE = new IntentParts(new TreeSet<>(), List.of(), DecisionInputs.NOTHING);
+    static final IntentParts NONE =
+            new IntentParts(new TreeSet<>(), List.of(), SourceFilters.NONE, DecisionInputs.NOTHING);
 
     public IntentParts {
         poolsWithDeleted = Collections.unmodifiableSortedSet(poolsWithDeleted);

@@ -55,7 +55,7 @@ public record TrafficView(
      * @param received packets from clients
      * @param returned replies to clients
      */
-    public record OfListener(Listener listener, RatedCount received, RatedCount returned) {}
+    public record OfListener(Listener listener, RatedCount received, RatedCount filtered, RatedCount returned) {}
 
     /**
      * The traffic of a VIP, excluding packets that match none of its listeners.

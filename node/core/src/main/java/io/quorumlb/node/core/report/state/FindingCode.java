@@ -365,6 +365,11 @@ public enum FindingCode {
             Severity.WARNING,
             "A listener exceeded its limit on new connections per second on this node in the last 10 minutes.",
             "If the clients are legitimate, raise the limit with 'lbctl listener set LISTENER --connection-rate N'. 'lbctl node drops' shows the current rate of drops."),
+    LISTENER_CLOSED(
+            "listener-closed",
+            Severity.WARNING,
+            "A listener's source filter drops every client, for example because its allow list has no prefix of the VIP's address family.",
+            "Add the clients' networks with 'lbctl prefix-list add PREFIX-LIST PREFIX', or serve all clients with 'lbctl listener set LISTENER --no-allow-list'."),
     FLOWS_ALTERED(
             "flows-altered",
             Severity.WARNING,
