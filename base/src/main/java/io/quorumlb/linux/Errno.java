@@ -40,6 +40,8 @@ final class Errno {
             case EOPNOTSUPP -> "EOPNOTSUPP, operation not supported";
             case 97 -> "EAFNOSUPPORT, address family not supported";
             case 100 -> "ENETDOWN, the interface is down";
+            case EADDRNOTAVAIL -> "EADDRNOTAVAIL, the host lacks the address";
+            case 101 -> "ENETUNREACH, no route";
             case ENOBUFS -> "ENOBUFS, no buffer space";
             default -> "see errno(3)";
         };

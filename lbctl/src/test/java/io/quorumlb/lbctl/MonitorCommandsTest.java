@@ -89,7 +89,7 @@ class MonitorCommandsTest {
     void showPrintsAllFields() {
         node.answers("ListHealthMonitors", page("", "web", UDP));
         CommandResult ran = CommandResult.at(node, "monitor show web").endsWith(ExitCode.SUCCESS);
-        assertTrue(ran.out().contains("monitor.expect                hex 706f6e67\n"), ran.out());
+        assertTrue(ran.out().contains("monitor.expect                  hex 706f6e67\n"), ran.out());
         assertEquals(ListHealthMonitorsRequest.newBuilder().setName("web").build(), node.onlyRequest());
     }
 

@@ -146,6 +146,18 @@ final class Confinement {
                     "cannot change the static MAC address of %s, which applies to that host in all pools: ask an operator"
                             .formatted(path));
         }
+        if (object instanceof Pool pool
+                && !pool.monitor().check().clientCertificate().isEmpty()
+                && before.pools()
+                        .find(pool.id())
+                        .filter(old ->
+                                old.monitor().check().equals(pool.monitor().check()))
+                        .isEmpty()) {
+            return forbid(
+                    path + ".monitor.tls_client_certificate",
+                    "cannot set a check for %s that uses a client certificate of the nodes: ask an operator"
+                            .formatted(path));
+        }
         return first(
                 related(object, after),
                 other -> after.object(other.kind(), other.name())

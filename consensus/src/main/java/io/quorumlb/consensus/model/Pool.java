@@ -99,7 +99,7 @@ public record Pool(
 
     /** Returns true if probes go to the pool's VIPs at each member's MAC address instead of the member's address. */
     public boolean probesVips() {
-        return forwarding == Forwarding.DIRECT && monitor.address() != ProbeAddress.MEMBER;
+        return forwarding == Forwarding.DIRECT && monitor.address() != ProbeAddress.MEMBER && monitor.sendsProbes();
     }
 
     /** Returns true if this pool is linked to the named pool. */

@@ -40,6 +40,14 @@ public record HealthMonitor(
         requireBetween("fast interval", fastInterval, FAST_MIN, interval);
         requireCount("rise", rise);
         requireCount("fall", fall);
+        if (port.isPresent() && (check instanceof MonitorCheck.Icmp || check instanceof MonitorCheck.None)) {
+            throw new IllegalArgumentException(
+                    "monitor port %d does not apply to the types icmp and none: remove it".formatted(port.getAsInt()));
+        }
+        if (address == ProbeAddress.VIP && check instanceof MonitorCheck.None) {
+            throw new IllegalArgumentException(
+                    "monitor address vip does not apply to type none, which sends no probes: remove it");
+        }
         if (port.isPresent() && (port.getAsInt() < 1 || port.getAsInt() > PORT_MAX)) {
             throw new IllegalArgumentException("monitor port %d is outside 1..%d".formatted(port.getAsInt(), PORT_MAX));
         }
@@ -60,6 +68,11 @@ public record HealthMonitor(
     /** Returns a copy that probes the given address. */
     public HealthMonitor withAddress(ProbeAddress other) {
         return new HealthMonitor(check, port, interval, timeout, rise, fall, fastInterval, other);
+    }
+
+    /** Returns false for the type {@code none}. */
+    public boolean sendsProbes() {
+        return !(check instanceof MonitorCheck.None);
     }
 
     /** Returns true if members report their weight to the probes. */

@@ -1,10 +1,25 @@
 package io.quorumlb.consensus.monitor;
 
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.PlainText;
+import java.util.List;
 import java.util.Optional;
 
 /** The type and parameters of a probe. */
 public sealed interface MonitorCheck {
+    /** Returns the name of the client certificate that probes present; empty for none. */
+    default String clientCertificate() {
+        Optional<ProbeTls> settings = switch (this) {
+            case Http http -> http.tls();
+            case Grpc grpc -> grpc.tls();
+            case Dialogue dialogue -> dialogue.tls();
+            case Tls handshake -> Optional.of(handshake.tls());
+            case Tcp _, Udp _, Icmp _, Dns _, None _ -> Optional.empty();
+        };
+        return settings.map(ProbeTls::clientCertificate).orElse("");
+    }
+
     /**
      * An HTTP/1.1 request and its expected response.
      *
@@ -72,6 +87,69 @@ public sealed interface MonitorCheck {
             }
         }
     }
+
+    /**
+     * A TCP connection on which bytes are sent and expected.
+     *
+     * @param tls the TLS settings; empty for plaintext
+     */
+    record Dialogue(List<ProbeStep> steps, Optional<ProbeTls> tls) implements MonitorCheck {
+        private static final int STEPS_MAX = 16;
+
+        /** Fits the send buffer of a new connection, so that no write blocks. */
+        private static final int BYTES_MAX = 4096;
+
+        /** Validates the size, and that the member has to respond. */
+        public Dialogue {
+            steps = List.copyOf(steps);
+            int bytes = steps.stream().mapToInt(step -> step.bytes().length()).sum();
+            if (steps.size() > STEPS_MAX || bytes > BYTES_MAX) {
+                throw new IllegalArgumentException(
+                        "monitor has %d steps with %d bytes, at most %d steps with %d bytes are allowed"
+                                .formatted(steps.size(), bytes, STEPS_MAX, BYTES_MAX));
+            }
+            if (steps.stream().noneMatch(step -> step.action() == ProbeStep.Action.EXPECT)) {
+                throw new IllegalArgumentException("monitor steps check no response: add a step 'expect TEXT'");
+            }
+        }
+    }
+
+    /** An ICMP or ICMPv6 echo request. */
+    record Icmp() implements MonitorCheck {}
+
+    /**
+     * A DNS query that must have an answer.
+     *
+     * @param expect the address that an answer must have, or text that it must contain; empty accepts any answer
+     */
+    record Dns(DnsQuestion question, String expect) implements MonitorCheck {
+        private static final int EXPECT_LENGTH_MAX = 255;
+
+        /** Validates that an answer can match. */
+        public Dns {
+            String shown = PlainText.of(expect, EXPECT_LENGTH_MAX);
+            if (!shown.equals(expect)) {
+                throw new IllegalArgumentException("monitor dns_expect '%s': one line of 0..%d characters expected"
+                        .formatted(shown, EXPECT_LENGTH_MAX));
+            }
+            Optional<IpFamily> family = question.family();
+            if (!expect.isEmpty() && family.isPresent() && !isAddress(expect, family.get())) {
+                throw new IllegalArgumentException("monitor dns_expect '%s': an %s address expected for dns_type %s"
+                        .formatted(shown, family.get().label(), question.type()));
+            }
+        }
+
+        private static boolean isAddress(String text, IpFamily family) {
+            try {
+                return IpAddress.parse(text).family() == family;
+            } catch (IllegalArgumentException _) {
+                return false;
+            }
+        }
+    }
+
+    /** No probe. A member is up while its MAC address resolves, which every switch needs in order to forward to it. */
+    record None() implements MonitorCheck {}
 
     /** The result of a UDP probe that gets no response. */
     enum Silence {

@@ -11,6 +11,8 @@ final class CheckFields {
     private enum ProbeKind {
         HTTP("an HTTP"),
         UDP("a UDP"),
+        DNS("a DNS"),
+        STREAM("a TCP or TLS"),
         GRPC("a gRPC"),
         TLS("a TLS, HTTPS or gRPC");
 
@@ -24,10 +26,12 @@ final class CheckFields {
             return switch (type) {
                 case MONITOR_TYPE_HTTP -> this == HTTP;
                 case MONITOR_TYPE_HTTPS -> this == HTTP || this == TLS;
-                case MONITOR_TYPE_TLS -> this == TLS;
+                case MONITOR_TYPE_TLS -> this == TLS || this == STREAM;
+                case MONITOR_TYPE_TCP -> this == STREAM;
+                case MONITOR_TYPE_DNS -> this == DNS;
                 case MONITOR_TYPE_GRPC -> this == GRPC || this == TLS;
                 case MONITOR_TYPE_UDP -> this == UDP;
-                case MONITOR_TYPE_TCP, MONITOR_TYPE_UNSPECIFIED, UNRECOGNIZED -> false;
+                case MONITOR_TYPE_ICMP, MONITOR_TYPE_NONE, MONITOR_TYPE_UNSPECIFIED, UNRECOGNIZED -> false;
             };
         }
     }
@@ -50,6 +54,9 @@ final class CheckFields {
     }
 
     private static String hint(MonitorType type, FieldDescriptor field) {
+        if (ProbeKind.STREAM.includes(type) && kindOf(field).equals(Optional.of(ProbeKind.UDP))) {
+            return "; a TCP or TLS probe uses steps";
+        }
         boolean expectOnHttp = field.getNumber() == HealthMonitor.EXPECT_FIELD_NUMBER && ProbeKind.HTTP.includes(type);
         return expectOnHttp ? "; an HTTP probe uses expect_status and expect_body" : "";
     }
@@ -68,7 +75,12 @@ final class CheckFields {
             case HealthMonitor.SERVICE_FIELD_NUMBER -> Optional.of(ProbeKind.GRPC);
             case HealthMonitor.TLS_FIELD_NUMBER,
                     HealthMonitor.TLS_NAME_FIELD_NUMBER,
+                    HealthMonitor.TLS_CLIENT_CERTIFICATE_FIELD_NUMBER,
                     HealthMonitor.TLS_AUTHORITY_FIELD_NUMBER -> Optional.of(ProbeKind.TLS);
+            case HealthMonitor.STEPS_FIELD_NUMBER -> Optional.of(ProbeKind.STREAM);
+            case HealthMonitor.DNS_NAME_FIELD_NUMBER,
+                    HealthMonitor.DNS_TYPE_FIELD_NUMBER,
+                    HealthMonitor.DNS_EXPECT_FIELD_NUMBER -> Optional.of(ProbeKind.DNS);
             default -> Optional.empty();
         };
     }

@@ -16,7 +16,7 @@ final class ProbeTlsCodec {
             return;
         }
         io.quorumlb.consensus.monitor.ProbeTls tls = settings.get();
-        message.setTlsName(tls.name());
+        message.setTlsName(tls.name()).setTlsClientCertificate(tls.clientCertificate());
         switch (tls.trust()) {
             case Trust.SystemCas() -> message.setTls(ProbeTls.PROBE_TLS_SYSTEM);
             case Trust.CustomCa(var certificates) ->
@@ -32,8 +32,8 @@ final class ProbeTlsCodec {
                     "monitor.tls is PROBE_TLS_OFF, but this probe type requires TLS: only gRPC and MONITOR_TYPE_HTTP probes can use plaintext");
         }
         return fromWire(message)
-                .orElseGet(
-                        () -> new io.quorumlb.consensus.monitor.ProbeTls(new Trust.SystemCas(), message.getTlsName()));
+                .orElseGet(() -> new io.quorumlb.consensus.monitor.ProbeTls(
+                        new Trust.SystemCas(), message.getTlsName(), message.getTlsClientCertificate()));
     }
 
     /** Returns the TLS settings, or empty if TLS is off or unspecified. */
@@ -60,7 +60,11 @@ final class ProbeTlsCodec {
             throw new IllegalArgumentException(
                     "monitor.tls_name '%s' requires TLS: set monitor.tls".formatted(message.getTlsName()));
         }
-        return trust.map(trusted -> new io.quorumlb.consensus.monitor.ProbeTls(trusted, message.getTlsName()));
+        if (plain && !message.getTlsClientCertificate().isEmpty()) {
+            throw new IllegalArgumentException("monitor.tls_client_certificate requires TLS: set monitor.tls");
+        }
+        return trust.map(trusted -> new io.quorumlb.consensus.monitor.ProbeTls(
+                trusted, message.getTlsName(), message.getTlsClientCertificate()));
     }
 
     private static Trust authority(HealthMonitor message) {

@@ -1,22 +1,32 @@
 package io.quorumlb.consensus.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.LabelSelector;
+import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.model.Role;
+import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.maglev.HashAlgoVersion;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,5 +98,28 @@ class ConfinementTest {
                 .toList();
         return List.of(
                 foreign, inForeignPools, model.segments(), state.nodes(), state.featureLevel(), state.connectionTag());
+    }
+
+    @Test
+    void onlyAnOperatorGivesAPoolAClientCertificate() {
+        var check = new MonitorCheck.Tls(new ProbeTls(new ProbeTls.Trust.SystemCas(), "", "probe"));
+        var create = new Command.CreatePool(TestObjects.pool(
+                        0,
+                        "web",
+                        HashAlgoVersion.V2,
+                        256,
+                        TestObjects.monitor(check, Duration.ofSeconds(1), Duration.ofSeconds(1), 1, 1))
+                .withMeta(ObjectMeta.NONE.withLabels(new Labels(new TreeMap<>(Map.of("team", "a"))))));
+        LabelSelector selector = LabelSelector.parse("team=a");
+        ClusterState empty = ClusterState.empty();
+
+        Outcome rejected = StateMachine.apply(empty, asTenant(selector, create)).outcome();
+        Outcome unrelated = StateMachine.apply(
+                        StateMachine.apply(empty, create).state(),
+                        asTenant(selector, new Command.UpdatePool("web", PoolFields.MIN_ELIGIBLE.to(2))))
+                .outcome();
+
+        assertTrue(rejected.toString().contains("uses a client certificate"), rejected::toString);
+        assertInstanceOf(Outcome.Done.class, unrelated);
     }
 }

@@ -1,11 +1,15 @@
 package io.quorumlb.consensus.machine;
 
 import io.quorumlb.consensus.monitor.CaCertificates;
+import io.quorumlb.consensus.monitor.DnsQuestion;
 import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
+import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.monitor.HttpHeaders;
 import io.quorumlb.consensus.monitor.HttpMethod;
 import io.quorumlb.consensus.monitor.HttpProbeRequest;
 import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.consensus.monitor.ProbeAddress;
+import io.quorumlb.consensus.monitor.ProbeStep;
 import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.ProbeTls.Trust;
 import io.quorumlb.consensus.monitor.StatusCodes;
@@ -29,6 +33,33 @@ final class RandomChecks {
                         "shop.Cart" + random.nextInt(3),
                         random.nextBoolean() ? Optional.of(tls(random)) : Optional.empty());
         };
+    }
+
+    /** Gives some monitors a check of feature level 2, chosen by their random interval. */
+    static HealthMonitor varied(HealthMonitor monitor) {
+        long number = monitor.interval().toMillis();
+        List<ProbeStep> steps =
+                List.of(ProbeStep.parse("send PING \\xff\\\\\\r\\n"), ProbeStep.parse("expect +" + number));
+        MonitorCheck check = switch ((int) (number % 24)) {
+            case 0 -> new MonitorCheck.Dialogue(steps, Optional.empty());
+            case 1 -> new MonitorCheck.Dialogue(steps, Optional.of(new ProbeTls(new Trust.SystemCas(), "", "redis")));
+            case 2 -> new MonitorCheck.Dns(new DnsQuestion("www.example.com", "AAAA"), "2001:db8::1");
+            case 3 -> new MonitorCheck.Dns(new DnsQuestion(".", "NS"), "");
+            case 4 -> new MonitorCheck.Icmp();
+            case 5 -> new MonitorCheck.None();
+            default -> monitor.check();
+        };
+        return monitor.port().isPresent() || monitor.address() == ProbeAddress.VIP
+                ? monitor
+                : new HealthMonitor(
+                        check,
+                        monitor.port(),
+                        monitor.interval(),
+                        monitor.timeout(),
+                        monitor.rise(),
+                        monitor.fall(),
+                        monitor.fastInterval(),
+                        monitor.address());
     }
 
     private static MonitorCheck http(RandomGenerator random, Optional<ProbeTls> tls) {
@@ -55,7 +86,8 @@ final class RandomChecks {
                     case 1 -> new Trust.CustomCa(authority(random));
                     default -> new Trust.AnyCertificate();
                 },
-                name);
+                name,
+                name.startsWith("web-1") || name.startsWith("web-2") ? "probe" : "");
     }
 
     /** Looks like certificates to all that does not verify them. */

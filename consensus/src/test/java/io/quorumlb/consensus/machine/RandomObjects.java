@@ -135,7 +135,7 @@ final class RandomObjects {
                         name("p"),
                         random.nextBoolean() ? HashAlgoVersion.V1 : HashAlgoVersion.V2,
                         SlotTable.SLOTS_MIN << random.nextInt(3),
-                        new HealthMonitor(
+                        RandomChecks.varied(new HealthMonitor(
                                 check(),
                                 rarely() ? OptionalInt.of(random.nextInt(1, 65_536)) : OptionalInt.empty(),
                                 interval,
@@ -143,7 +143,7 @@ final class RandomObjects {
                                 random.nextInt(1, 5),
                                 random.nextInt(1, 5),
                                 Duration.ofMillis(random.nextLong(10, interval.toMillis() + 1)),
-                                probed))
+                                probed)))
                 .with()
                 .forwarding(forwarding)
                 .onFailure(forwarding == Forwarding.DIRECT ? OnFailure.DRAIN : OnFailure.RESET)

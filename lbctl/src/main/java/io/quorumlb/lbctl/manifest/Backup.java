@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
             "",
             "To start new nodes from a backup, run 'lbnode restore FILE'.",
             "",
-            "Probe headers such as Authorization may contain secrets, so only an encrypted backup includes them."
+            "Probe steps and headers such as Authorization may contain secrets, so only an encrypted backup includes them."
         },
         footer = {
             "# Write an encrypted backup",

@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl.manifest;
 
 import io.quorumlb.net.SecretHeaders;
+import io.quorumlb.net.SecretSteps;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.SnapshotRevision;
@@ -9,17 +10,17 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The probe headers that may contain secrets: all headers except those known to be harmless.
+ * The probe settings that may contain secrets: dialogues that send text, and all headers not known to be harmless.
  *
- * @param names the headers, with their pools
- * @param redacted the state with these headers removed
+ * @param names the settings, with their pools
+ * @param redacted the state with these settings removed
  */
 record MonitorSecrets(List<String> names, ClusterSnapshot redacted) {
     MonitorSecrets {
         names = List.copyOf(names);
     }
 
-    /** Finds the headers in the current pools and in the retained revisions. */
+    /** Finds the secrets in the current pools and in the retained revisions. */
     static MonitorSecrets of(ClusterSnapshot state) {
         SortedSet<String> found = new TreeSet<>();
         ClusterSnapshot.Builder redacted = state.toBuilder();
@@ -31,6 +32,10 @@ record MonitorSecrets(List<String> names, ClusterSnapshot redacted) {
     }
 
     private static void strip(Pool.Builder pool, SortedSet<String> found) {
+        if (pool.getMonitor().getStepsList().stream().anyMatch(SecretSteps::isSecret)) {
+            found.add("pool %s: the steps of its monitor".formatted(pool.getName()));
+            pool.getMonitorBuilder().clearSteps();
+        }
         for (String header : new TreeSet<>(pool.getMonitor().getHeadersMap().keySet())) {
             if (SecretHeaders.isSecret(header)) {
                 found.add("pool %s: header %s of its monitor".formatted(pool.getName(), header));

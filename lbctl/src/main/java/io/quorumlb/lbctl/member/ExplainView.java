@@ -82,6 +82,9 @@ final class ExplainView implements View<ExplainMemberResponse> {
 
     private static String describeProbe(ExplainMemberResponse response) {
         HealthMonitor monitor = response.getMonitor();
+        if (monitor.getType() == MonitorType.MONITOR_TYPE_NONE) {
+            return "not probed: the member is up while its MAC address resolves";
+        }
         String check =
                 MonitorText.of(monitor.toBuilder().clearPort().clearAddress().build());
         return "health check: %s, %s%s, interval %s, timeout %s"

@@ -9,6 +9,8 @@ import io.quorumlb.proto.v1.ProbeAddress;
 import io.quorumlb.proto.v1.ProbeTls;
 import io.quorumlb.proto.v1.Protocol;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,9 +28,9 @@ public final class MonitorOptions {
 
     @Option(
             names = "--monitor",
-            paramLabel = "http|https|tcp|tls|grpc|udp",
-            description =
-                    "Probe type. Default: http for a pool. For a service: tcp, or http with --path and udp with --payload.")
+            paramLabel = "http|https|tcp|tls|grpc|udp|dns|icmp|none",
+            description = "Probe type. Default: http for a pool. For a service: tcp, or http with --path,"
+                    + " udp with --payload and dns with --query.")
     private Optional<String> type = Optional.empty();
 
     @Mixin
@@ -59,6 +61,16 @@ public final class MonitorOptions {
 
     @Mixin
     private final UdpProbeOptions bytes = new UdpProbeOptions();
+
+    @Mixin
+    private final DnsProbeOptions dns = new DnsProbeOptions();
+
+    @Option(
+            names = "--step",
+            paramLabel = "STEP",
+            description = "Step of a dialogue, such as 'send PING\\r\\n' or 'expect +PONG' (TCP and TLS). Repeatable;"
+                    + " replaces all steps. An empty value removes them.")
+    private List<String> steps = new ArrayList<>();
 
     @Option(
             names = "--silence-down",
@@ -115,6 +127,8 @@ public final class MonitorOptions {
         HealthMonitor.Builder defaults = DEFAULTS.toBuilder();
         if (bytes.hasPayload()) {
             changeType(defaults, MonitorType.MONITOR_TYPE_UDP);
+        } else if (dns.hasQuery()) {
+            changeType(defaults, MonitorType.MONITOR_TYPE_DNS);
         } else if (!http.isSpecified()) {
             if (protocol == Protocol.PROTOCOL_UDP && type.isEmpty() && port.isEmpty()) {
                 throw new CommandFailure(
@@ -151,6 +165,11 @@ public final class MonitorOptions {
         }
         bytes.applyTo(monitor);
         http.applyTo(monitor);
+        dns.applyTo(monitor);
+        if (!steps.isEmpty()) {
+            monitor.clearSteps()
+                    .addAllSteps(steps.stream().filter(step -> !step.isEmpty()).toList());
+        }
         service.ifPresent(monitor::setService);
         tls.applyTo(monitor);
         port.ifPresent(monitor::setPort);
@@ -167,6 +186,15 @@ public final class MonitorOptions {
     /** Changes the monitor type and keeps the fields that both types share. */
     private static void changeType(HealthMonitor.Builder monitor, MonitorType newType) {
         monitor.setType(newType).clearPayload().clearExpect().clearSilenceUp().clearService();
+        monitor.clearDnsName().clearDnsType().clearDnsExpect();
+        if (newType != MonitorType.MONITOR_TYPE_TCP && newType != MonitorType.MONITOR_TYPE_TLS) {
+            monitor.clearSteps();
+        }
+        if (newType == MonitorType.MONITOR_TYPE_ICMP) {
+            monitor.clearPort();
+        } else if (newType == MonitorType.MONITOR_TYPE_NONE) {
+            monitor.clearPort().clearAddress();
+        }
         if (newType != MonitorType.MONITOR_TYPE_HTTP && newType != MonitorType.MONITOR_TYPE_HTTPS) {
             monitor.clearPath()
                     .clearMethod()
@@ -179,10 +207,17 @@ public final class MonitorOptions {
         }
         boolean usesTls = switch (newType) {
             case MONITOR_TYPE_HTTPS, MONITOR_TYPE_TLS, MONITOR_TYPE_GRPC -> true;
-            case MONITOR_TYPE_HTTP, MONITOR_TYPE_TCP, MONITOR_TYPE_UDP, MONITOR_TYPE_UNSPECIFIED, UNRECOGNIZED -> false;
+            case MONITOR_TYPE_HTTP,
+                    MONITOR_TYPE_TCP,
+                    MONITOR_TYPE_UDP,
+                    MONITOR_TYPE_ICMP,
+                    MONITOR_TYPE_DNS,
+                    MONITOR_TYPE_NONE,
+                    MONITOR_TYPE_UNSPECIFIED,
+                    UNRECOGNIZED -> false;
         };
         if (!usesTls) {
-            monitor.clearTls().clearTlsName().clearTlsAuthority();
+            monitor.clearTls().clearTlsName().clearTlsAuthority().clearTlsClientCertificate();
         } else if (monitor.getTls() == ProbeTls.PROBE_TLS_OFF) {
             monitor.clearTls();
         }

@@ -35,6 +35,13 @@ final class ProbeTlsOptions {
                     + " Default: empty, which accepts any name.")
     private Optional<String> name = Optional.empty();
 
+    @Option(
+            names = "--probe-certificate",
+            paramLabel = "NAME",
+            description = "Client certificate to present. Each node reads it from NAME.pem in its probeCertificates"
+                    + " directory. Default: empty, which presents none.")
+    private Optional<String> certificate = Optional.empty();
+
     /**
      * Applies the specified options and leaves the other fields unchanged.
      *
@@ -48,12 +55,13 @@ final class ProbeTlsOptions {
                         monitor.clearTlsAuthority();
                     }
                     if (tls == ProbeTls.PROBE_TLS_OFF) {
-                        monitor.clearTlsName();
+                        monitor.clearTlsName().clearTlsClientCertificate();
                     }
                 });
         caFile.ifPresent(file -> monitor.setTlsAuthority(readCertificates(new InputFile("--probe-ca", file)))
                 .setTls(trust.isPresent() ? monitor.getTls() : ProbeTls.PROBE_TLS_AUTHORITY));
         name.ifPresent(monitor::setTlsName);
+        certificate.ifPresent(monitor::setTlsClientCertificate);
     }
 
     private static String readCertificates(InputFile file) {

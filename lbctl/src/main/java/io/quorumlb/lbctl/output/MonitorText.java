@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl.output;
 
 import com.google.protobuf.ByteString;
+import io.quorumlb.net.SecretSteps;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.HttpMethod;
 import io.quorumlb.proto.v1.ProbeAddress;
@@ -38,7 +39,21 @@ public final class MonitorText {
         if (!monitor.getWeightHeader().isEmpty()) {
             parts.add("weight from " + monitor.getWeightHeader());
         }
+        if (monitor.getStepsCount() > 0) {
+            parts.add(String.join(
+                    ", ",
+                    monitor.getStepsList().stream().map(SecretSteps::masked).toList()));
+        }
+        if (!monitor.getDnsName().isEmpty()) {
+            parts.add(monitor.getDnsName() + " " + monitor.getDnsType());
+        }
+        if (!monitor.getDnsExpect().isEmpty()) {
+            parts.add("expects " + monitor.getDnsExpect());
+        }
         tls(monitor).ifPresent(parts::add);
+        if (!monitor.getTlsClientCertificate().isEmpty()) {
+            parts.add("as client " + monitor.getTlsClientCertificate());
+        }
         if (!monitor.getPayload().isEmpty()) {
             parts.add(text(monitor.getPayload()));
         }

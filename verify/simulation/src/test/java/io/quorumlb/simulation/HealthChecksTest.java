@@ -25,6 +25,17 @@ class HealthChecksTest {
         requireInvariants(3, 14, seed -> WorldSettings.withReportedWeights(seed, seed == 16 ? 11 : 3));
     }
 
+    @Test
+    void invariantsHoldWithOtherChecks() {
+        requireInvariants(1, 5, seed -> WorldSettings.withOtherChecks(seed, 3));
+    }
+
+    @Test
+    @Tag("long")
+    void invariantsHoldWithoutProbesInMoreWorlds() {
+        requireInvariants(3, 20, half -> WorldSettings.withOtherChecks(2 * half, 3));
+    }
+
     private static void requireInvariants(long first, int count, LongFunction<WorldSettings> worlds) {
         assertEquals(
                 List.of(),

@@ -70,6 +70,15 @@ final class RetentionChecks {
     }
 
     private void requireSilence(SimNode leader, int member, Command.CommitGeneration command) {
+        if (!world.settings.monitor().sendsProbes()) {
+            leader.state()
+                    .cluster()
+                    .model()
+                    .members()
+                    .find(member)
+                    .ifPresent(known -> world.arp.requireAbsent(leader, known));
+            return;
+        }
         List<NodeId> witnesses = world.voters().stream()
                 .filter(node -> silentAt.getOrDefault(node.id, new TreeMap<>()).getOrDefault(member, Long.MIN_VALUE)
                         >= node.now().nanos() - oldest.toNanos())

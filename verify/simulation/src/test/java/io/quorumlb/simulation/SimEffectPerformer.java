@@ -177,8 +177,10 @@ final class SimEffectPerformer {
                     .filter(_ -> node.ovs.carriesOwnTraffic(question.interfaceName()))
                     .filter(_ -> !isSilentHost(question.target()))
                     .flatMap(macs -> Optional.ofNullable(macs.get(question.target())))
-                    .ifPresent(mac -> answers.add(new NeighbourUpdate(
-                            question.interfaceName(), question.target(), mac, NeighbourUpdate.Origin.NETWORK)));
+                    .ifPresentOrElse(
+                            mac -> answers.add(new NeighbourUpdate(
+                                    question.interfaceName(), question.target(), mac, NeighbourUpdate.Origin.NETWORK)),
+                            () -> world.arp.onUnanswered(node.id, question.target()));
         }
         if (!answers.isEmpty()) {
             later(dice.millis(1, 5), new NodeEvent.NeighbourUpdates(answers));

@@ -60,7 +60,7 @@ final class Simulate {
             System.err.println("invalid arguments: " + e.getMessage());
         }
         System.err.println(
-                "usage: simulate (SEED [--clients api] [--transcript brief] | (--seeds COUNT | --minutes M) [--from SEED] [--reports N]) [--nodes N] [--profile any|connections|power-loss|weights|large] [--planted FAULT]");
+                "usage: simulate (SEED [--clients api] [--transcript brief] | (--seeds COUNT | --minutes M) [--from SEED] [--reports N]) [--nodes N] [--profile any|connections|power-loss|weights|checks|large] [--planted FAULT]");
         System.err.println("       simulate --load NODES,... [--voters N]");
         return 64;
     }
@@ -87,9 +87,11 @@ final class Simulate {
             case "connections" -> WorldSettings.withConnections(seed, nodes);
             case "power-loss" -> WorldSettings.withPowerLosses(seed, nodes);
             case "weights" -> WorldSettings.withReportedWeights(seed, nodes);
+            case "checks" -> WorldSettings.withOtherChecks(seed, nodes);
             case "large" -> WorldSettings.withNonVoters(seed, nodes);
             default ->
-                throw new IllegalArgumentException("--profile must be any, connections, power-loss, weights or large");
+                throw new IllegalArgumentException(
+                        "--profile must be any, connections, power-loss, weights, checks or large");
         };
     }
 

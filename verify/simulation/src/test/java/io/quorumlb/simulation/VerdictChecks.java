@@ -45,8 +45,10 @@ final class VerdictChecks {
                     .filter(weight -> weight > 0)
                     .isPresent();
             boolean after = command.effectiveWeights().getOrDefault(member.id(), 0) > 0;
-            if (before != after) {
+            if (before != after && world.settings.monitor().sendsProbes()) {
                 require(leader, member, after ? Health.UP : Health.DOWN);
+            } else if (before && !after) {
+                world.arp.requireAbsent(leader, member);
             }
         }
     }

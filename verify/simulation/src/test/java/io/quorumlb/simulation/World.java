@@ -28,6 +28,7 @@ final class World {
     final SimNetwork gossip;
     final SimNetwork logLinks;
     final MemberHosts hosts;
+    final ArpOracle arp = new ArpOracle(this);
     final ReportingHosts weights;
     final BugInjector mischief;
     final SimLog log;

@@ -3,12 +3,15 @@ package io.quorumlb.simulation;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.PoolGuards;
+import io.quorumlb.consensus.monitor.DnsQuestion;
 import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.monitor.HttpHeaders;
 import io.quorumlb.consensus.monitor.HttpMethod;
 import io.quorumlb.consensus.monitor.HttpProbeRequest;
 import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.consensus.monitor.ProbeStep;
+import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.StatusCodes;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.net.EmptyPolicy;
@@ -290,6 +293,18 @@ record WorldSettings(
                 Optional.empty()));
     }
 
+    /** Returns a world without probes for even seeds, else with one of the other checks of feature level 2. */
+    static WorldSettings withOtherChecks(long seed, int nodes) {
+        List<MonitorCheck> probes = List.of(
+                new MonitorCheck.Icmp(),
+                new MonitorCheck.Dns(new DnsQuestion(".", "NS"), ""),
+                new MonitorCheck.Dialogue(
+                        List.of(ProbeStep.parse("expect 220")),
+                        Optional.of(new ProbeTls(new ProbeTls.Trust.SystemCas(), "", "probe"))));
+        return withNonVoters(seed, nodes)
+                .checkedBy(seed % 2 == 0 ? new MonitorCheck.None() : probes.get(Math.floorMod(seed, probes.size())));
+    }
+
     /** Returns the same world with a check that no earlier release has. */
     private WorldSettings checkedBy(MonitorCheck check) {
         return new WorldSettings(
@@ -349,6 +364,9 @@ record WorldSettings(
 
     /** Returns the value of {@code --profile} that draws this world. */
     String profile() {
+        if (!(monitor.check() instanceof MonitorCheck.Http)) {
+            return "checks";
+        }
         if (monitor.readsWeight()) {
             return "weights";
         }

@@ -5,7 +5,6 @@ import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.net.SecretHeaders;
 import io.quorumlb.node.api.call.ProbeSecrets;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.config.ConfigPlanner;
@@ -72,7 +71,7 @@ record TableRpcs(
     }
 
     private WritePlan setMonitor(SetHealthMonitorRequest request) throws InterruptedException {
-        if (request.getMonitor().getHeadersMap().values().stream().noneMatch(SecretHeaders::isMask)) {
+        if (!ProbeSecrets.hasMask(request.getMonitor())) {
             return WritePlan.of(Commands.of(request));
         }
         ClusterState cluster = rpcs.applied().cluster();

@@ -189,6 +189,11 @@ record ConfigurationField<T>(String path, ValueType<T> type, Presence presence, 
             ValueType.PEER_TLS,
             "require",
             "to migrate a running cluster to TLS: accept, then speak, then require");
+    static final ConfigurationField<Path> PROBE_CERTIFICATES = withDefault(
+            "probeCertificates",
+            ValueType.PATH,
+            "/etc/quorumlb/probe-certificates",
+            "directory of the client certificates that health checks may present");
     static final ConfigurationField<SortedSet<String>> HOST_NAMES = optional(
             "hostNames",
             ValueType.HOST_NAMES,

@@ -31,6 +31,7 @@ import static io.quorumlb.node.config.ConfigurationField.PORTS_JSON;
 import static io.quorumlb.node.config.ConfigurationField.PORTS_PEER;
 import static io.quorumlb.node.config.ConfigurationField.PORTS_RAFT;
 import static io.quorumlb.node.config.ConfigurationField.PORT_TYPE;
+import static io.quorumlb.node.config.ConfigurationField.PROBE_CERTIFICATES;
 import static io.quorumlb.node.config.ConfigurationField.SOCKET;
 import static io.quorumlb.node.config.ConfigurationField.UPLINK_LINK;
 import static io.quorumlb.node.config.ConfigurationField.VIPS;
@@ -102,6 +103,7 @@ final class ConfigurationReader {
                         ports.get(PORTS_JSON),
                         ports.get(PORTS_HTTP)),
                 root.get(DATA),
+                root.get(PROBE_CERTIFICATES),
                 new NodeConfiguration.Ovs(ovs.get(OVS_BRIDGE), ovs.get(OVS_RUNDIR)),
                 new NodeConfiguration.Dataplane(
                         dataplane.get(DATAPATH_TYPE),

@@ -41,6 +41,7 @@ import java.util.TreeSet;
  * @param nodes the control address of every node
  * @param ports TCP ports, the same on all nodes
  * @param data the data directory, which holds the Raft log
+ * @param probeCertificates the directory of the probes' client certificates
  * @param ovs the Open vSwitch bridge
  * @param dataplane the expected datapath and port types
  * @param uplink the network towards clients
@@ -61,6 +62,7 @@ public record NodeConfiguration(
         SortedMap<NodeId, Ipv4Address> nodes,
         Ports ports,
         Path data,
+        Path probeCertificates,
         Ovs ovs,
         Dataplane dataplane,
         Uplink uplink,
@@ -203,6 +205,7 @@ public record NodeConfiguration(
                 initial,
                 ports,
                 data,
+                probeCertificates,
                 ovs,
                 dataplane,
                 uplink,

@@ -11,8 +11,10 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.PortUnreachableException;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
@@ -26,12 +28,20 @@ public final class Prober {
     /** Limits the detail to a table row; part of its text comes from the member. */
     private static final int DETAIL_MAX = 200;
 
-    private final TlsEngines engines = new TlsEngines();
+    private final TlsEngines engines;
+    private final IcmpProbe icmp = new IcmpProbe();
     private final HttpVersions versions = new HttpVersions();
     private final GracefulCloser closer = new GracefulCloser(System::nanoTime);
 
-    /** Creates a prober. */
-    public Prober() {}
+    /** Creates a prober without client certificates. */
+    public Prober() {
+        this.engines = new TlsEngines(Optional.empty());
+    }
+
+    /** Creates a prober that reads client certificates from a directory. */
+    public Prober(Path certificates) {
+        this.engines = new TlsEngines(Optional.of(certificates));
+    }
 
     /**
      * Runs one probe and returns its result. Blocks for at most the monitor's timeout.
@@ -59,11 +69,16 @@ public final class Prober {
                         case MonitorCheck.Grpc grpc -> grpc(target, grpc);
                         case MonitorCheck.Tls(ProbeTls tls) -> tls(target, tls);
                         case MonitorCheck.Tcp() -> tcp(target);
+                        case MonitorCheck.Dialogue dialogue -> dialogue(target, dialogue);
+                        case MonitorCheck.Icmp() -> icmp.run(target);
+                        case MonitorCheck.Dns dns -> dns(target, dns);
+                        case MonitorCheck.None() ->
+                            throw new IllegalArgumentException("the monitor type none has no probe");
                         case MonitorCheck.Udp udp -> UdpProbe.run(target, udp, start(target));
                     });
         } catch (LocalSendException e) {
             return new ProbeAttempt.NotSent<>(e.getMessage());
-        } catch (TrustException e) {
+        } catch (TlsSetupException e) {
             return new ProbeAttempt.NotSent<>(e.getMessage());
         } catch (IOException e) {
             boolean silent = target.monitor().check() instanceof MonitorCheck.Udp
@@ -85,6 +100,33 @@ public final class Prober {
         Deadline deadline = start(target);
         try (var _ = new ProbeConnection(target, deadline, closer)) {
             return new ProbeResult(true, "connected in %d ms".formatted(deadline.elapsedMillis()));
+        }
+    }
+
+    private ProbeResult dialogue(ProbeTarget target, MonitorCheck.Dialogue check) throws IOException {
+        Optional<SSLEngine> engine = check.tls().isEmpty()
+                ? Optional.empty()
+                : Optional.of(engines.engine(check.tls().get(), Optional.empty()));
+        Deadline deadline = start(target);
+        try (var connection = new ProbeConnection(target, deadline, closer)) {
+            connection.startTls(engine);
+            return DialogueProbe.run(connection, check.steps(), deadline);
+        }
+    }
+
+    private ProbeResult dns(ProbeTarget target, MonitorCheck.Dns check) throws IOException {
+        Deadline deadline = start(target);
+        var probe = new DnsProbe(check, ThreadLocalRandom.current().nextInt(1 << Short.SIZE), deadline);
+        Optional<ProbeResult> result = probe.overUdp(target);
+        if (result.isPresent()) {
+            return result.get();
+        }
+        try (var connection = new ProbeConnection(target, deadline, closer)) {
+            return probe.overTcp(connection);
+        } catch (LocalSendException e) {
+            throw e;
+        } catch (IOException e) {
+            return failed("truncated over UDP, and over TCP: " + reason(e));
         }
     }
 
@@ -172,7 +214,7 @@ public final class Prober {
         }
     }
 
-    private Optional<SSLEngine> engine(Optional<ProbeTls> tls, Version version) throws TrustException {
+    private Optional<SSLEngine> engine(Optional<ProbeTls> tls, Version version) throws TlsSetupException {
         return tls.isEmpty() ? Optional.empty() : Optional.of(engines.engine(tls.get(), Optional.of(version.alpn())));
     }
 

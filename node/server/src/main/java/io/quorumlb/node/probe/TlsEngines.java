@@ -4,6 +4,8 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.ProbeTls.Trust;
+import io.quorumlb.node.tls.ReloadingKeyManager;
+import io.quorumlb.node.tls.ServerIdentity;
 import io.quorumlb.text.Pem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,18 +37,27 @@ final class TlsEngines {
             List.of(Path.of("/etc/ssl/certs/ca-certificates.crt"), Path.of("/etc/pki/tls/certs/ca-bundle.crt"));
 
     private final NoClientCertificate keys = new NoClientCertificate();
-    private final LoadingCache<Trust, SSLContext> contexts = Caffeine.newBuilder()
+    private final ClientCertificates certificates;
+    private final LoadingCache<Settings, SSLContext> contexts = Caffeine.newBuilder()
             .maximumSize(CONTEXTS_MAX)
             .refreshAfterWrite(RELOAD_INTERVAL)
             .build(this::create);
+
+    /** A renewed certificate gets a new context. */
+    private record Settings(Trust trust, List<X509Certificate> chain, Optional<PrivateKey> key) {}
+
+    /** Takes the directory of the client certificates. */
+    TlsEngines(Optional<Path> directory) {
+        this.certificates = new ClientCertificates(directory);
+    }
 
     /**
      * Returns an engine for a new connection.
      *
      * @param protocol the ALPN protocol; empty for none
-     * @throws TrustException if the monitor's trusted CAs cannot be read
+     * @throws TlsSetupException if the monitor's trusted CAs or client certificate cannot be read
      */
-    SSLEngine engine(ProbeTls tls, Optional<String> protocol) throws TrustException {
+    SSLEngine engine(ProbeTls tls, Optional<String> protocol) throws TlsSetupException {
         SSLEngine engine = context(tls).createSSLEngine();
         engine.setUseClientMode(true);
         SSLParameters parameters = engine.getSSLParameters();
@@ -61,20 +74,26 @@ final class TlsEngines {
         return keys.wasRequested(engine);
     }
 
-    private SSLContext context(ProbeTls tls) throws TrustException {
+    private SSLContext context(ProbeTls tls) throws TlsSetupException {
         try {
-            return contexts.get(tls.trust());
+            Optional<ServerIdentity> client = certificates.of(tls);
+            return contexts.get(new Settings(
+                    tls.trust(), client.map(ServerIdentity::chain).orElse(List.of()), client.map(ServerIdentity::key)));
         } catch (UncheckedIOException e) {
-            throw new TrustException(e);
+            throw new TlsSetupException("cannot read the monitor's trusted CAs: " + e.getMessage(), e);
         }
     }
 
-    private SSLContext create(Trust trust) {
+    private SSLContext create(Settings settings) {
         try {
+            KeyManager client = settings.key().isEmpty()
+                    ? keys
+                    : new ReloadingKeyManager(
+                            ServerIdentity.of(settings.chain(), settings.key().get(), settings.chain()));
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    new KeyManager[] {keys},
-                    new TrustManager[] {new MemberCertificateVerifier(trustManager(trust))},
+                    new KeyManager[] {client},
+                    new TrustManager[] {new MemberCertificateVerifier(trustManager(settings.trust()))},
                     null);
             // Sessions are never resumed, so that each probe tests a full handshake.
             context.getClientSessionContext().setSessionCacheSize(1);

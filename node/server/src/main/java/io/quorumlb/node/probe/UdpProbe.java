@@ -31,7 +31,7 @@ final class UdpProbe {
         }
     }
 
-    private static DatagramSocket open(ProbeTarget target) throws IOException {
+    static DatagramSocket open(ProbeTarget target) throws IOException {
         try {
             return new DatagramSocket(TcpConnector.socketAddress(target.source(), 0));
         } catch (SocketException e) {
@@ -39,7 +39,7 @@ final class UdpProbe {
         }
     }
 
-    private static void send(DatagramSocket socket, ProbeTarget target, byte[] payload) throws IOException {
+    static void send(DatagramSocket socket, ProbeTarget target, byte[] payload) throws IOException {
         try {
             // A connected socket receives only from the member, and also gets its ICMP errors.
             socket.connect(TcpConnector.socketAddress(

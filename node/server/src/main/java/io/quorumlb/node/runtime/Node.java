@@ -384,7 +384,7 @@ public final class Node {
         Optional<BirdExports> exports =
                 configuration.announce().map(bird -> new BirdExports(bird.birdSocket(), bird.vips()));
         return new EffectPerformer.Ports(
-                meters.instrument(new Prober()::probe),
+                meters.instrument(new Prober(configuration.probeCertificates())::probe),
                 new DatapathProbe(Node::hasNeighbour)::probe,
                 gossip -> links.send(gossip.to(), gossip.message()),
                 log,

@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import io.quorumlb.consensus.model.PoolTimeout;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.net.SecretHeaders;
+import io.quorumlb.net.SecretSteps;
 import io.quorumlb.proto.v1.FieldChange;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Pool;
@@ -78,6 +79,17 @@ public final class FieldChanges {
                         .setBefore(prefixes(oldList.getPrefixesList(), newList.getPrefixesList()))
                         .setAfter(prefixes(newList.getPrefixesList(), oldList.getPrefixesList()))
                         .build());
+            } else if (!same
+                    && before instanceof HealthMonitor oldMonitor
+                    && after instanceof HealthMonitor newMonitor
+                    && field.getNumber() == HealthMonitor.STEPS_FIELD_NUMBER) {
+                String earlier = steps(oldMonitor);
+                String later = steps(newMonitor);
+                differences.add(FieldChange.newBuilder()
+                        .setField(path + field.getName())
+                        .setBefore(earlier)
+                        .setAfter(later.equals(earlier) ? later + " (changed)" : later)
+                        .build());
             } else if (!same) {
                 differences.add(FieldChange.newBuilder()
                         .setField(path + field.getName())
@@ -104,6 +116,10 @@ public final class FieldChanges {
                         own.size() > PREFIXES_SHOWN
                                 ? " and %d more that differ".formatted(own.size() - PREFIXES_SHOWN)
                                 : "");
+    }
+
+    private static String steps(HealthMonitor monitor) {
+        return monitor.getStepsList().stream().map(SecretSteps::masked).collect(Collectors.joining(", "));
     }
 
     /** Lists headers with their secret values masked, and marks those secrets that differ from the earlier ones. */

@@ -66,8 +66,34 @@ class ProbeSecretsTest {
                 .getHeadersOrThrow("Authorization");
     }
 
+    private static String dialogue(String sent) {
+        return "monitor { type: MONITOR_TYPE_TCP steps: 'send %s' steps: 'expect shop.test' }".formatted(sent);
+    }
+
+    @Test
+    void sentStepsAreMaskedAndTheirMasksResolved() throws IOException {
+        for (String sent : List.of("AUTH s3cret-old", "AUTH s3cret-new", "<hidden>")) {
+            call(operator, "SetHealthMonitor", "pool: 'web' " + dialogue(sent));
+        }
+        NodeWithRoles.failed(
+                Code.INVALID_ARGUMENT,
+                () -> call(
+                        operator,
+                        "SetHealthMonitor",
+                        "pool: 'web' " + dialogue("s3cret").replace("send", "sned")));
+        NodeWithRoles.failed(
+                Code.INVALID_ARGUMENT,
+                () -> call(operator, "CreatePool", "pool { name: 'copy' %s }".formatted(dialogue("<hidden>"))));
+
+        assertMaskedForViewersAndInHistory(6);
+    }
+
     @Test
     void viewersAndHistorySeeMasks() throws IOException {
+        assertMaskedForViewersAndInHistory(2);
+    }
+
+    private void assertMaskedForViewersAndInHistory(int lastChange) throws IOException {
         Map<String, String> current = Map.of(
                 "ListPools", "", "ListHealthMonitors", "", "Export", "", "ExplainMember", "pool: 'web' member: 'be1'");
         current.forEach((method, request) -> {
@@ -79,7 +105,7 @@ class ProbeSecretsTest {
                 "ListRevisions", "",
                 "DiffRevisions", "from_revision: 1",
                 "ListAuditRecords", "",
-                "Undo", "revision: 2 dry_run: true",
+                "Undo", "dry_run: true revision: " + lastChange,
                 "Apply", "dry_run: true site { pools { name: 'web' slots: 256 %s } }".formatted(monitor("guess")));
         for (Channel caller : List.of(viewer, operator)) {
             history.forEach((method, request) -> assertMasked(call(caller, method, request)));

@@ -116,6 +116,17 @@ class LocalProbeErrorTest {
                 answers);
     }
 
+    @Test
+    @Tag("slow")
+    void icmpWithoutTheCapabilityIsALocalError() throws Exception {
+        assumeTrue("root".equals(System.getProperty("user.name")), "network namespaces need root");
+        assertEquals(
+                List.of(NOT_SENT + "127.0.0.1: icmp probes need cap_net_raw]"),
+                run(
+                        List.of("unshare", "-n", "setpriv", "--bounding-set=-net_raw", "--inh-caps=-net_raw"),
+                        "icmp,127.0.0.1,127.0.0.1,9"));
+    }
+
     private static String down(String detail) {
         return new ProbeAttempt.Sent<>(Prober.silent(detail)).toString();
     }

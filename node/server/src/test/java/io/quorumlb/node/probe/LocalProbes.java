@@ -1,5 +1,7 @@
 package io.quorumlb.node.probe;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.MemberKey;
@@ -28,5 +30,12 @@ final class LocalProbes {
             return result;
         }
         throw new AssertionError("not made: " + target);
+    }
+
+    /** Asserts the start of a probe's result, written as {@code up: DETAIL} or {@code down: DETAIL}. */
+    static void assertResult(String start, MonitorCheck check, int port) {
+        ProbeResult result = probe(check, port);
+        String found = (result.success() ? "up: " : "down: ") + result.detail();
+        assertTrue(found.startsWith(start), found);
     }
 }

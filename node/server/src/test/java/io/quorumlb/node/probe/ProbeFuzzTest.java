@@ -3,11 +3,13 @@ package io.quorumlb.node.probe;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.monitor.DnsQuestion;
 import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.HttpHeaders;
 import io.quorumlb.consensus.monitor.HttpMethod;
 import io.quorumlb.consensus.monitor.HttpProbeRequest;
 import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.consensus.monitor.ProbeStep;
 import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.ProbeTls.Trust;
 import io.quorumlb.consensus.monitor.StatusCodes;
@@ -29,7 +31,7 @@ class ProbeFuzzTest extends FuzzTarget {
     private static final MonitorCheck.Grpc GRPC = new MonitorCheck.Grpc("", Optional.empty());
     private static final MonitorCheck.Http HTTP = new MonitorCheck.Http(
             new HttpProbeRequest(HttpMethod.GET, "/", HttpHeaders.NONE),
-            new ExpectedHttpResponse(StatusCodes.SUCCESS, "ready"),
+            new ExpectedHttpResponse(StatusCodes.SUCCESS, "ready", "X-Weight"),
             Optional.empty());
 
     /** Supplies the host header; no probe connects to it. */
@@ -38,12 +40,12 @@ class ProbeFuzzTest extends FuzzTarget {
     private static final List<byte[]> HTTP1 = FuzzCase.utf8(
             "HTTP/1.1 103 Early Hints\r\nLink: <a>\r\n\r\nHTTP/1.1 200 OK\r\n\r\nready",
             "HTTP/1.1 200\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nre\r\n3;x=y\r\nady\r\n0\r\nTrailer: x\r\n\r\n",
-            "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nready",
+            "HTTP/1.1 200 OK\r\nX-Weight: 3\r\nContent-Length: 5\r\n\r\nready",
             "HTTP/1.0 200\n\nready");
 
     @Override
     public List<FuzzCase<?>> cases() {
-        var engines = new TlsEngines();
+        var engines = new TlsEngines(Optional.empty());
         var tls = new ProbeTls(new Trust.AnyCertificate(), "web.example.com");
         return List.of(
                 probe("http1", HTTP1, stream -> HttpProbe.run(stream, TARGET, HTTP, DEADLINE)),
@@ -58,6 +60,20 @@ class ProbeFuzzTest extends FuzzTarget {
                                 frame(0, 0, "\0\0\0\0\2\b\1"),
                                 frame(1, 5, header("grpc-status", "0") + header("grpc-message", "a%20b")))),
                         stream -> GrpcProbe.run(stream, TARGET, GRPC, DEADLINE)),
+                probe(
+                        "dialogue",
+                        FuzzCase.utf8("+OK ready"),
+                        stream -> DialogueProbe.run(
+                                stream,
+                                List.of(ProbeStep.parse("send hello"), ProbeStep.parse("expect ready")),
+                                DEADLINE)),
+                probe(
+                        "dns",
+                        List.of(HexFormat.of()
+                                .parseHex("0022" + "000181800001000100000000" + "01610000100001"
+                                        + "c00c00100001000000000003026f6b")),
+                        stream -> new DnsProbe(new MonitorCheck.Dns(new DnsQuestion("a", "TXT"), "ok"), 1, DEADLINE)
+                                .overTcp(stream)),
                 // No recorded handshake can succeed, so this case accepts each input that ends in an error.
                 FuzzCase.of(
                                 "tls",

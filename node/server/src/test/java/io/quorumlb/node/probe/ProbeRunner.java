@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs one probe per argument and prints one result line for each. A probe is {@code tcp}, {@code http}, {@code udp} or
+ * Runs one probe per argument and prints one result line for each. A probe is {@code tcp}, {@code http}, {@code icmp}, {@code udp} or
  * {@code path}, then a source, an address and a port, separated by commas. The argument {@code full} exhausts the
  * process's file descriptors and {@code free} releases them.
  */
@@ -68,6 +68,7 @@ final class ProbeRunner {
         int port = Integer.parseInt(words[3]);
         return switch (words[0]) {
             case "tcp" -> probe(new MonitorCheck.Tcp(), source, target, port);
+            case "icmp" -> probe(new MonitorCheck.Icmp(), source, target, port);
             case "http" -> probe(TestObjects.http("/"), source, target, port);
             case "udp" ->
                 probe(

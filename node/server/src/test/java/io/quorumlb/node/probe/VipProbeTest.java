@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.monitor.DnsQuestion;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.MonitorCheck.Silence;
 import io.quorumlb.consensus.monitor.ProbeBytes;
+import io.quorumlb.consensus.monitor.ProbeStep;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -26,11 +28,13 @@ import io.quorumlb.ovs.testbed.FlatNetwork;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -79,12 +83,20 @@ class VipProbeTest {
         private Runner() {}
 
         public static void main(String[] none) throws IOException {
+            // Libraries log to standard output.
+            PrintStream results = System.out;
+            System.setOut(System.err);
             var prober = new Prober();
             var lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 List<String> words = List.of(line.split(" ", -1));
                 MonitorCheck check = switch (words.getFirst()) {
                     case "tcp" -> new MonitorCheck.Tcp();
+                    case "icmp" -> new MonitorCheck.Icmp();
+                    case "dns" -> new MonitorCheck.Dns(new DnsQuestion("www.test", "A"), "");
+                    case "steps" ->
+                        new MonitorCheck.Dialogue(
+                                List.of(ProbeStep.parse("send x"), ProbeStep.parse("expect 421")), Optional.empty());
                     case "http" -> TestObjects.http("/");
                     default -> new MonitorCheck.Udp(ProbeBytes.of(new byte[] {1}), ProbeBytes.NONE, Silence.WEAKLY_UP);
                 };
@@ -100,7 +112,7 @@ class VipProbeTest {
                                 .map(pair -> new ProbeTarget.Vip(IpAddress.parse(pair[0]), IpAddress.parse(pair[1])))
                                 .toList(),
                         false);
-                System.out.println(
+                results.println(
                         switch (prober.probe(target)) {
                             case ProbeAttempt.Sent<ProbeResult>(var result) ->
                                 result.success() ? "up" + (result.weak() ? " weakly" : "") : "down: " + result.detail();
@@ -131,6 +143,7 @@ class VipProbeTest {
                 network.node(1).host(),
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
                 "-cp",
                 System.getProperty("java.class.path"),
                 Runner.class.getName());
@@ -195,13 +208,20 @@ class VipProbeTest {
         assertEquals("up", probe("tcp", ECHO_PORT, family));
         assertEquals("up", probe("udp", ECHO_PORT, family));
         assertEquals("up", probe("http", HTTP_PORT, family));
+        assertEquals("up", probe("steps", HTTP_PORT, family));
+        assertEquals("up", probe("icmp", ECHO_PORT, family));
+        assertEquals(
+                "up",
+                probe("icmp 1 PT50S %s %s".formatted(FlatFixture.node(family, 1), FlatFixture.member(family, 1))));
         IpAddress first = FlatFixture.vip(family, 0);
+        assertEquals(
+                "down: at VIP %s: not a DNS response to the query".formatted(first), probe("dns", ECHO_PORT, family));
         assertEquals("down: at VIP %s: connection refused".formatted(first), probe("tcp", CLOSED_PORT, family));
         assertEquals("down: at VIP %s: port unreachable".formatted(first), probe("udp", CLOSED_PORT, family));
     }
 
     @ParameterizedTest
-    @CsvSource({"tcp, IPV4", "udp, IPV6"})
+    @CsvSource({"tcp, IPV4", "udp, IPV6", "icmp, IPV4", "icmp, IPV6"})
     void aMemberWithoutOneVipIsDownWithThatReason(String type, IpFamily family) throws IOException, DatapathException {
         assertSilence(
                 "down: member lacks VIP %s: it responds at %s, but not at the VIP"

@@ -232,6 +232,7 @@ final class PackageTable {
         shell(
                         "node.probe",
                         "linux",
+                        "node.tls",
                         "ovs.neighbour",
                         "ovs.packet",
                         "text",
@@ -241,7 +242,7 @@ final class PackageTable {
                         "consensus.pool",
                         "maglev",
                         "net")
-                .with(PROTOBUF, GRPC, NETTY, "com.github.benmanes.caffeine.cache");
+                .with(PROTOBUF, GRPC, NETTY, "com.github.benmanes.caffeine.cache", "org.xbill.DNS");
         shell("node.tls", "text", "consensus.machine", "consensus.model", "net").with(SLF4J);
         shell(
                         "node.peer",

@@ -153,7 +153,7 @@ record Configuration(Map<ObjectKey, Message> objects, Map<ObjectKey, HeldAs> hol
         if (plain instanceof Pool pool) {
             // Watches mask the values.
             return pool.toBuilder()
-                    .setMonitor(pool.getMonitor().toBuilder().clearHeaders())
+                    .setMonitor(pool.getMonitor().toBuilder().clearHeaders().clearSteps())
                     .build();
         }
         if (plain instanceof PrefixList list) {

@@ -89,7 +89,7 @@ public final class ProbeScheduler {
             Optional<ProbeQueue.Completed> end = after.queue().first();
             after = after.withQueue(after.queue().withoutFirst());
             if (end.isPresent()) {
-                if (!end.get().result().success()) {
+                if (!end.get().result().success() && monitor.sendsProbes()) {
                     NeighbourResolution.onProbeFailed(step, memberId);
                 }
                 MemberProbe before = after;
@@ -309,6 +309,16 @@ public final class ProbeScheduler {
     private static void start(
             StepContext step, Member member, HealthMonitor monitor, ProbeRoute route, MemberProbe started) {
         step.putProbe(member.id(), started);
+        if (!monitor.sendsProbes()) {
+            long number = started.queue().lastNumber();
+            NeighbourCheck.result(step, member)
+                    .ifPresentOrElse(
+                            result -> onProbeFinished(step, member.id(), number, result),
+                            () -> step.putProbe(
+                                    member.id(),
+                                    started.withQueue(started.queue().without(number))));
+            return;
+        }
         step.emit(new NodeEffect.Probe(new ProbeTarget(
                 member.id(),
                 started.queue().lastNumber(),

@@ -135,7 +135,7 @@ public final class NeighbourResolution {
      * Returns the neighbour that leads to a member: the member or its router. Empty if this node has no attachment to
      * its segment, or is the member itself.
      */
-    static Optional<NeighbourKey> key(StepContext step, Member member) {
+    public static Optional<NeighbourKey> key(StepContext step, Member member) {
         Model model = step.log.cluster().model();
         IpAddress nextHop = model.nextHop(member);
         return model.segments()

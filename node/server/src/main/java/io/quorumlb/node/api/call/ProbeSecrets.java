@@ -6,20 +6,25 @@ import com.google.protobuf.Message;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.consensus.monitor.ProbeStep;
 import io.quorumlb.net.SecretHeaders;
+import io.quorumlb.net.SecretSteps;
 import io.quorumlb.node.access.CallContext;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Site;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
-/** Masks secret probe header values in responses, and resolves masks that come back in requests. */
+/** Masks secret probe header values and steps in responses, and resolves masks that come back in requests. */
 public final class ProbeSecrets {
     private static final Map<Descriptor, Boolean> CAN_HOLD_MONITOR = new ConcurrentHashMap<>();
 
@@ -34,11 +39,12 @@ public final class ProbeSecrets {
         return viewer && response instanceof Message message ? (A) masked(message) : response;
     }
 
-    /** Returns a message in which every health monitor, at any depth, has its secret header values masked. */
+    /** Returns a message in which every health monitor, at any depth, has its secrets masked. */
     @SuppressWarnings("unchecked") // A message's builder builds messages of its type.
     public static <M extends Message> M masked(M message) {
         if (message instanceof HealthMonitor monitor) {
-            var masked = monitor.toBuilder();
+            var masked = monitor.toBuilder().clearSteps();
+            monitor.getStepsList().forEach(step -> masked.addSteps(SecretSteps.masked(step)));
             monitor.getHeadersMap().keySet().stream()
                     .filter(SecretHeaders::isSecret)
                     .forEach(name -> masked.putHeaders(name, SecretHeaders.MASK));
@@ -74,6 +80,12 @@ public final class ProbeSecrets {
                                 .anyMatch(field -> reachesMonitor(field.getMessageType(), seen)));
     }
 
+    /** Returns true if a monitor refers to a stored secret. */
+    public static boolean hasMask(HealthMonitor monitor) {
+        return monitor.getHeadersMap().values().stream().anyMatch(SecretHeaders::isMask)
+                || monitor.getStepsList().stream().anyMatch(SecretSteps::isMask);
+    }
+
     /** Returns a manifest with the masks of all its pools resolved. */
     public static Site resolveMasks(Site site, Model model) {
         var resolved = site.toBuilder();
@@ -95,6 +107,9 @@ public final class ProbeSecrets {
      */
     public static HealthMonitor resolveMasks(String field, HealthMonitor monitor, String pool, Model model) {
         var resolved = monitor.toBuilder();
+        if (monitor.getStepsList().stream().anyMatch(SecretSteps::isMask)) {
+            resolved.clearSteps().addAllSteps(resolveSteps(field + ".steps", monitor.getStepsList(), pool, model));
+        }
         monitor.getHeadersMap().forEach((name, value) -> {
             if (SecretHeaders.isMask(value)) {
                 resolved.putHeaders(
@@ -110,5 +125,29 @@ public final class ProbeSecrets {
             }
         });
         return resolved.build();
+    }
+
+    /** Matches the sending steps with the stored ones by their order, so their number must be the same. */
+    private static List<String> resolveSteps(String field, List<String> steps, String pool, Model model) {
+        List<String> stored = model.pool(pool).stream()
+                .flatMap(existing -> existing.monitor().check() instanceof MonitorCheck.Dialogue dialogue
+                        ? dialogue.steps().stream()
+                        : Stream.empty())
+                .map(ProbeStep::text)
+                .filter(SecretSteps::isSecret)
+                .toList();
+        if (steps.stream().filter(SecretSteps::isSecret).count() != stored.size()) {
+            throw ApiErrors.invalid(
+                    field,
+                    "%s: a step is masked, and pool '%s' has no matching steps to keep: give the real text, or export as an operator"
+                            .formatted(field, pool));
+        }
+        Iterator<String> secrets = stored.iterator();
+        List<String> resolved = new ArrayList<>();
+        for (String step : steps) {
+            String kept = SecretSteps.isSecret(step) ? secrets.next() : step;
+            resolved.add(SecretSteps.isMask(step) ? kept : step);
+        }
+        return resolved;
     }
 }

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.plan.EligibilityReason;
 import io.quorumlb.consensus.plan.FlapPenalty;
 import io.quorumlb.consensus.plan.Plan;
@@ -22,6 +23,7 @@ import io.quorumlb.consensus.wire.MonitorCodec;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.MemberCommands;
@@ -112,13 +114,21 @@ public final class ExplainHandler {
             response.setRouter(model.nextHop(member).toString());
         }
         if (pool.probesVips()) {
-            int port = pool.monitor().probeTarget(member.key()).port();
+
             model.listenersReaching(pool.id()).stream()
                     .map(Listener::vip)
                     .distinct()
                     .sorted()
-                    .forEach(vip -> response.addProbedVips(new MemberKey(vip, port).toString()));
+                    .forEach(vip -> response.addProbedVips(probed(vip)));
         }
+    }
+
+    private String probed(IpAddress address) {
+        return pool.monitor().check() instanceof MonitorCheck.Icmp
+                ? address.toString()
+                : pool.monitor()
+                        .probeTarget(new MemberKey(address, member.key().port()))
+                        .toString();
     }
 
     private void addVotes(SortedMap<NodeId, CompletableFuture<NodeProbes>> pending) {
@@ -160,7 +170,7 @@ public final class ExplainHandler {
                 .setFall(pool.monitor().fall())
                 .setTimers(MemberCommands.remainingTimers(state, member, now))
                 .setMonitor(MonitorCodec.toWire(pool.monitor()))
-                .setProbedAddress(pool.monitor().probeTarget(member.key()).toString());
+                .setProbedAddress(probed(member.key().address()));
         state.cluster().reportedWeights(pool.id()).of(member.id()).ifPresent(response::setReportedWeight);
         if (plan instanceof Plan.Commit commit) {
             response.setNextEffectiveWeight(commit.command().effectiveWeights().getOrDefault(member.id(), 0));

@@ -261,10 +261,18 @@ final class ScratchWrites {
     }
 
     private HealthMonitor monitor() {
-        return HealthMonitor.newBuilder()
-                .setType(MonitorType.MONITOR_TYPE_HTTP)
-                .setPath("/health")
-                .setIntervalMillis(dice.between(15, 20) * 100)
+        int tenths = dice.between(15, 20);
+        var monitor = HealthMonitor.newBuilder();
+        switch (tenths) {
+            case 15 -> monitor.setType(MonitorType.MONITOR_TYPE_ICMP);
+            case 16 -> monitor.setType(MonitorType.MONITOR_TYPE_NONE);
+            case 17 ->
+                monitor.setType(MonitorType.MONITOR_TYPE_TCP)
+                        .addSteps("send GET /health HTTP/1.0\\r\\n\\r\\n")
+                        .addSteps("expect 200 OK");
+            default -> monitor.setType(MonitorType.MONITOR_TYPE_HTTP).setPath("/health");
+        }
+        return monitor.setIntervalMillis(tenths * 100)
                 .setTimeoutMillis(500)
                 .setRise(dice.between(1, 2))
                 .setFall(2)

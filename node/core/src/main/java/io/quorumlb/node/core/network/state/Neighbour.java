@@ -94,6 +94,11 @@ public record Neighbour(
         return confirmed.isPresent() && polling.unanswered() >= SILENT_AFTER;
     }
 
+    /** Returns true if the address needs resolution and its host does not respond. */
+    public boolean isAbsent() {
+        return configured.isEmpty() && polling.unanswered() >= SILENT_AFTER;
+    }
+
     public static Neighbour unknown(Optional<MacAddress> configured, MonotonicTime now) {
         return new Neighbour(
                 configured,

@@ -1,0 +1,84 @@
+package io.quorumlb.node.probe;
+
+import io.quorumlb.consensus.monitor.ProbeStep;
+import io.quorumlb.net.PlainText;
+import io.quorumlb.node.core.health.state.ProbeResult;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/** Runs the steps of a dialogue on one connection. Text holds one character per byte. */
+final class DialogueProbe {
+    private static final int BUFFER = 4096;
+    private static final int EXCERPT_MAX = 60;
+
+    /** Runs of this length that were sent are hidden in an excerpt, because servers quote the commands that they reject. */
+    private static final int QUOTE_MIN = 4;
+
+    private final ProbeStream stream;
+    private final byte[] buffer = new byte[BUFFER];
+    private final StringBuilder sent = new StringBuilder();
+
+    /** The input after the last match. The stream limits its size. */
+    private final StringBuilder unread = new StringBuilder();
+
+    private DialogueProbe(ProbeStream stream) {
+        this.stream = stream;
+    }
+
+    static ProbeResult run(ProbeStream stream, List<ProbeStep> steps, Deadline deadline) {
+        var probe = new DialogueProbe(stream);
+        for (int i = 0; i < steps.size(); i++) {
+            try {
+                probe.perform(steps.get(i));
+            } catch (IOException e) {
+                String found = probe.unread.toString().isBlank()
+                        ? Prober.reason(e)
+                        : "received '%s'".formatted(probe.excerpt());
+                return Prober.failed("step %d (%s): %s"
+                        .formatted(i + 1, PlainText.of(steps.get(i).toString(), EXCERPT_MAX), found));
+            }
+        }
+        return new ProbeResult(true, "expected response in %d ms".formatted(deadline.elapsedMillis()));
+    }
+
+    private void perform(ProbeStep step) throws IOException {
+        byte[] bytes = step.bytes().copy();
+        String text = new String(bytes, StandardCharsets.ISO_8859_1);
+        switch (step.action()) {
+            case SEND -> {
+                sent.append(text);
+                stream.write(bytes);
+            }
+            case EXPECT -> expect(text);
+        }
+    }
+
+    private void expect(String text) throws IOException {
+        int match = unread.indexOf(text);
+        while (match < 0) {
+            int searched = Math.max(0, unread.length() - text.length() + 1);
+            int length = stream.read(buffer);
+            if (length < 0) {
+                throw new ProbeFailure("closed without a response");
+            }
+            unread.append(new String(buffer, 0, length, StandardCharsets.ISO_8859_1));
+            match = unread.indexOf(text, searched);
+        }
+        unread.delete(0, match + text.length());
+    }
+
+    private String excerpt() {
+        String text = unread.toString().strip();
+        byte[] shown = text.substring(0, Math.min(text.length(), EXCERPT_MAX)).getBytes(StandardCharsets.ISO_8859_1);
+        String secret = sent.toString().toLowerCase(Locale.ROOT);
+        for (int at = 0; at < shown.length && at + QUOTE_MIN <= text.length(); at++) {
+            if (secret.contains(text.substring(at, at + QUOTE_MIN).toLowerCase(Locale.ROOT))) {
+                Arrays.fill(shown, at, Math.min(shown.length, at + QUOTE_MIN), (byte) '*');
+            }
+        }
+        return ProbeStep.escape(shown);
+    }
+}
