@@ -12,7 +12,7 @@ comma := ,
 space := $() $()
 selection = $(if $(TESTS),-Dtest='$(subst $(space),$(comma),$(TESTS))' -Dit.test='$(subst $(space),$(comma),$(TESTS))')
 BENCH := verify/benchmarks
-.PHONY: help build dev package test-package test-kernel install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-api bench-node bench-vip chaos soak storms
+.PHONY: help build dev package test-package test-kernel install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-node bench-vip chaos soak storms
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -99,6 +99,9 @@ bench-connections: ## count the connections that changes and node events break, 
 
 bench-core: ## measure the CPU time of the controller, idle and per write, with up to 10,000 members
 	@$(BENCH)/bench-core
+
+bench-reconcile: ## measure the CPU time of the Kubernetes controller per change, with 100 and 1,000 Services
+	@$(BENCH)/bench-reconcile
 
 bench-api: ## measure the API of the running lab with 10,000 members
 	@$(BENCH)/bench-api

@@ -129,7 +129,11 @@ final class BalancerIndex {
         set(listeners, listener.getName(), next).ifPresent(previous -> {
             index(previous, Optional.empty());
             used.remove(vip(previous));
-            dirty.markRelease();
+            if (next.isEmpty()
+                    || !vip(previous).equals(vip(listener))
+                    || !shareKey(previous).equals(shareKey(listener))) {
+                dirty.markRelease();
+            }
         });
         if (next.isPresent()) {
             index(listener, next);
@@ -158,6 +162,12 @@ final class BalancerIndex {
             }
         });
         markService(listener);
+    }
+
+    void markAll() {
+        listeners.values().forEach(this::markService);
+        ownPools.keySet().forEach(this::markPool);
+        loadBalancers.keySet().forEach(vip -> dirty.mark(new Key.OfAddress(vip)));
     }
 
     private void markPool(String name) {

@@ -61,7 +61,16 @@ public final class Inventory {
         balancer.load(snapshot);
         revision = snapshot.revision();
         dirty.markTopology();
+        markAll();
+    }
+
+    /** Marks every key. Services that show an address come first, so that no request takes it before they have restored it. */
+    public void markAll() {
+        services.values().stream()
+                .filter(service -> !service.status().addresses().isEmpty())
+                .forEach(service -> dirty.mark(service.id()));
         services.keySet().forEach(dirty::mark);
+        balancer.markAll();
     }
 
     /** Applies a committed change. The watch starts before the snapshot, so older configuration changes are skipped. */
@@ -83,7 +92,7 @@ public final class Inventory {
         }
         dirty.mark(service.id());
         if (service.id().equals(ServiceId.API_SERVER)) {
-            services.keySet().forEach(dirty::mark);
+            markAll();
         }
     }
 

@@ -58,6 +58,7 @@ public final class Controller {
     private final ExecutorService verifier = Executors.newFixedThreadPool(
             VERIFICATIONS_MAX, Thread.ofVirtual().name("verify-", 0).factory());
     private volatile long lastTurnNanos = System.nanoTime();
+    private long lastReadyNanos = System.nanoTime();
 
     /** Uses clients that the caller closes. */
     public Controller(
@@ -75,18 +76,26 @@ public final class Controller {
         feed = new BalancerFeed(balancer, inbox::post);
     }
 
-    /** Runs until the Lease is lost or released. */
+    /** Runs until the Lease is lost or released, or should go to a replica that can reach both clusters. */
     public void run() throws InterruptedException {
         Thread feeder = Thread.ofVirtual().name("quorumlb-watch").start(feed);
         kubernetes.start();
         try {
-            // A replica that cannot reach both clusters must not take the Lease from one that can.
             while (readinessProblem().isPresent()) {
-                turn(feeder);
+                standBy(feeder);
             }
             leadership.start();
-            while (leadership.state() != Leadership.State.LOST) {
-                turn(feeder);
+            while (leadership.state() == Leadership.State.STANDBY) {
+                standBy(feeder);
+            }
+            inventory.markAll();
+            while (isLeading()) {
+                checkHealth(feeder);
+                if (lastTurnNanos - lastReadyNanos > STALLED.toNanos()) {
+                    LOG.error("event=resigning {}", readinessProblem().orElse(""));
+                    leadership.resign();
+                }
+                lead();
             }
         } finally {
             feeder.interrupt();
@@ -94,18 +103,30 @@ public final class Controller {
         }
     }
 
-    private void turn(Thread feeder) throws InterruptedException {
+    private void standBy(Thread feeder) throws InterruptedException {
+        checkHealth(feeder);
+        inbox.drain(TICK);
+        var _ = inventory.takeDirty();
+    }
+
+    private void checkHealth(Thread feeder) {
         if (!feeder.isAlive()) {
             throw new IllegalStateException("the watch of quorumlb has ended");
         }
         lastTurnNanos = System.nanoTime();
-        // Checked before the drain, which then includes every object of the initial lists.
+        if (readinessProblem().isEmpty()) {
+            lastReadyNanos = lastTurnNanos;
+        }
+        updateGauges();
+    }
+
+    private void lead() throws InterruptedException {
+        // Checked before the drain, which then includes every object of the last list.
         boolean watching = kubernetes.problem().isEmpty();
         inbox.drain(Duration.ZERO);
         inventory.takeDirty().forEach(queue::add);
         Optional<Key> key =
                 watching && isLeading() && inventory.isComplete() ? queue.take(System.nanoTime()) : Optional.empty();
-        updateGauges();
         if (key.isEmpty()) {
             inbox.drain(TICK);
             return;
@@ -156,6 +177,7 @@ public final class Controller {
             return;
         }
         if (step instanceof Step.Prune ? !mayDelete(key) : !isLeading()) {
+            metrics.conflicts.increment();
             queue.retry(key, System.nanoTime());
             return;
         }
@@ -279,7 +301,7 @@ public final class Controller {
     private void updateGauges() {
         metrics.leader.set(isLeading() ? 1 : 0);
         metrics.ready.set(readinessProblem().isEmpty() ? 1 : 0);
-        metrics.queued.set(isLeading() ? queue.size() : 0);
+        metrics.queued.set(queue.size());
         metrics.retrying.set(queue.retrying());
         metrics.incomplete.set(inventory.incompleteServices());
     }
