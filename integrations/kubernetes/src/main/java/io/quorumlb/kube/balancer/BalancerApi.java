@@ -3,18 +3,26 @@ package io.quorumlb.kube.balancer;
 import io.quorumlb.client.ChangeWatch;
 import io.quorumlb.client.Pages;
 import io.quorumlb.client.QuorumlbClient;
+import io.quorumlb.client.RejectedException;
 import io.quorumlb.kube.reconcile.Ownership;
 import io.quorumlb.kube.reconcile.Snapshot;
 import io.quorumlb.kube.reconcile.Step;
 import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.ChangeKind;
+import io.quorumlb.proto.v1.ClusterEvent;
+import io.quorumlb.proto.v1.CommittedChange;
 import io.quorumlb.proto.v1.ExportRequest;
 import io.quorumlb.proto.v1.ExportResponse;
 import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.ListNodesRequest;
+import io.quorumlb.proto.v1.ListPrefixListsRequest;
 import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.PrefixList;
 import io.quorumlb.proto.v1.UpgradePoolRequest;
 import io.quorumlb.proto.v1.WaitForGenerationRequest;
+import io.quorumlb.proto.v1.WatchResponse;
 import io.quorumlb.proto.v1.WriteOptions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,6 +42,41 @@ public final class BalancerApi {
     /** Starts a watch. A snapshot that is read afterwards misses no change. */
     public ChangeWatch watch() {
         return client.watch();
+    }
+
+    /** Returns the next changes. Events omit the prefixes of a list, so this reads those of the controller's lists. */
+    public List<WatchResponse> poll(ChangeWatch watch, Duration wait) {
+        return watch.poll(wait).stream()
+                .map(CommittedChange::getChange)
+                .map(change -> change.toBuilder()
+                        .clearEvents()
+                        .addAllEvents(change.getEventsList().stream()
+                                .map(this::withPrefixes)
+                                .toList())
+                        .build())
+                .toList();
+    }
+
+    /** If the list has changed again or is gone, a later event follows, and the expected revision fails any write before it. */
+    private ClusterEvent withPrefixes(ClusterEvent event) {
+        PrefixList list = event.getPrefixList().getPrefixList();
+        if (!ownership.owns(list.getLabelsMap()) || event.getPrefixList().getKind() == ChangeKind.CHANGE_KIND_DELETED) {
+            return event;
+        }
+        try {
+            var response = client.linearizable()
+                    .listPrefixLists(ListPrefixListsRequest.newBuilder()
+                            .setName(list.getName())
+                            .build());
+            return event.toBuilder()
+                    .setPrefixList(event.getPrefixList().toBuilder().setPrefixList(response.getPrefixLists(0)))
+                    .build();
+        } catch (RejectedException e) {
+            if (e.reason().equals("NOT_FOUND")) {
+                return event;
+            }
+            throw e;
+        }
     }
 
     /** Reads the current state from a quorum. */

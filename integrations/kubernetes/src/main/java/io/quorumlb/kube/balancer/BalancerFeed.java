@@ -70,7 +70,7 @@ public final class BalancerFeed implements Runnable {
         problem = Optional.empty();
         long start = System.nanoTime();
         while (!resyncRequested && System.nanoTime() - start < RESYNC.toNanos()) {
-            watch.poll(POLL).forEach(change -> updates.accept(inventory -> inventory.apply(change.getChange())));
+            api.poll(watch, POLL).forEach(change -> updates.accept(inventory -> inventory.apply(change)));
         }
     }
 }

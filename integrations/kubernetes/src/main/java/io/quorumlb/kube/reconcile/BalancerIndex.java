@@ -11,6 +11,7 @@ import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.LoadBalancer;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.PrefixList;
 import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.proto.v1.Site;
 import java.util.Collection;
@@ -33,6 +34,7 @@ final class BalancerIndex {
     private final SortedMap<String, Segment> segments = new TreeMap<>();
     private final SortedMap<String, IpAddress> nodes = new TreeMap<>();
     private final SortedMap<String, Pool> ownPools = new TreeMap<>();
+    private final SortedMap<String, PrefixList> ownPrefixLists = new TreeMap<>();
     private final SortedSet<String> healthyPools = new TreeSet<>();
     private final SortedMap<IpAddress, LoadBalancer> loadBalancers = new TreeMap<>();
     private final SortedMap<String, Listener> listeners = new TreeMap<>();
@@ -57,6 +59,7 @@ final class BalancerIndex {
         site.getPoolsList().forEach(pool -> onPool(created, pool));
         site.getMembersList().forEach(member -> onMember(created, member));
         site.getLoadBalancersList().forEach(loadBalancer -> onLoadBalancer(created, loadBalancer));
+        site.getPrefixListsList().forEach(list -> onPrefixList(created, list));
         site.getListenersList().forEach(listener -> onListener(created, listener));
     }
 
@@ -74,6 +77,9 @@ final class BalancerIndex {
                         event.getLoadBalancer().getLoadBalancer());
             case LISTENER ->
                 onListener(event.getListener().getKind(), event.getListener().getListener());
+            case PREFIX_LIST ->
+                onPrefixList(
+                        event.getPrefixList().getKind(), event.getPrefixList().getPrefixList());
             case GENERATION -> onGeneration(event.getGeneration());
             default -> {
                 // No decision depends on the other events.
@@ -124,6 +130,11 @@ final class BalancerIndex {
         }
     }
 
+    private void onPrefixList(ChangeKind kind, PrefixList list) {
+        set(ownPrefixLists, list.getName(), after(kind, list).filter(_ -> ownership.owns(list.getLabelsMap())));
+        ownership.service(list.getLabelsMap()).ifPresent(dirty::mark);
+    }
+
     private void onListener(ChangeKind kind, Listener listener) {
         Optional<Listener> next = after(kind, listener);
         set(listeners, listener.getName(), next).ifPresent(previous -> {
@@ -165,6 +176,9 @@ final class BalancerIndex {
     }
 
     void markAll() {
+        ownPrefixLists
+                .values()
+                .forEach(list -> ownership.service(list.getLabelsMap()).ifPresent(dirty::mark));
         listeners.values().forEach(this::markService);
         ownPools.keySet().forEach(this::markPool);
         loadBalancers.keySet().forEach(vip -> dirty.mark(new Key.OfAddress(vip)));
@@ -202,6 +216,10 @@ final class BalancerIndex {
 
     Optional<Pool> ownPool(String name) {
         return Optional.ofNullable(ownPools.get(name));
+    }
+
+    Optional<PrefixList> ownPrefixList(String name) {
+        return Optional.ofNullable(ownPrefixLists.get(name));
     }
 
     boolean hasHealthyMember(String pool) {

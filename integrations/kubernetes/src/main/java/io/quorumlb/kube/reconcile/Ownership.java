@@ -47,7 +47,8 @@ public record Ownership(String clusterId) {
         return selector() + "," + UNIT + "=" + unit;
     }
 
-    boolean owns(Map<String, String> labels) {
+    /** Returns true if an object with these labels belongs to this controller. */
+    public boolean owns(Map<String, String> labels) {
         return clusterId.equals(labels.get(CLUSTER));
     }
 

@@ -11,6 +11,9 @@ import java.util.stream.Stream;
 
 /** The reconcile function. It is pure: it reads the inventory and returns what to do. */
 public final class Reconciler {
+    /** The reason in a Service's condition after quorumlb has rejected its write. */
+    public static final String REJECTED = "Rejected";
+
     private Reconciler() {}
 
     /** Returns the key's next step. It reads only that key's objects, so its cost does not depend on the number of Services. */

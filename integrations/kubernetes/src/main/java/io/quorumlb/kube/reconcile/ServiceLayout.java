@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param frontends one for each served address family, the primary one first
  * @param warnings the parts of the request that are not served
  */
-record ServiceLayout(List<Frontend> frontends, List<String> warnings) {
+record ServiceLayout(List<Frontend> frontends, SourceFilter filter, List<String> warnings) {
     private static final int NODES_NAMED_MAX = 5;
 
     record Frontend(IpAddress vip, Pool pool, List<Listener> listeners) {
@@ -29,14 +29,14 @@ record ServiceLayout(List<Frontend> frontends, List<String> warnings) {
         }
     }
 
-    static ServiceLayout of(Inventory inventory, KubeService service, ServiceSpec spec, Instant now) throws Rejection {
+    static ServiceLayout of(
+            Inventory inventory, KubeService service, ServiceSpec spec, SourceFilter filter, Instant now)
+            throws Rejection {
         if (spec.supportedPorts().isEmpty()) {
             throw new Rejection(
                     "UnsupportedProtocol", "none of the ports %s can be served: use TCP or UDP", spec.ports());
         }
-        if (!spec.sourceRanges().isEmpty()) {
-            throw new Rejection("InvalidSourceRanges", "spec.loadBalancerSourceRanges is not supported: remove it");
-        }
+        filter.requireValid();
         var addresses = new AddressChoice(inventory, service, spec);
         var listeners = new Listeners(inventory, service.id(), spec, now);
         List<Frontend> frontends = new ArrayList<>();
@@ -49,7 +49,7 @@ record ServiceLayout(List<Frontend> frontends, List<String> warnings) {
                         vip,
                         pool,
                         spec.supportedPorts().stream()
-                                .map(port -> listeners.desired(port, vip, pool))
+                                .map(port -> filter.attach(listeners.desired(port, vip, pool)))
                                 .toList()));
             } catch (Rejection e) {
                 boolean optional = !frontends.isEmpty()
@@ -64,7 +64,7 @@ record ServiceLayout(List<Frontend> frontends, List<String> warnings) {
         }
         frontends.forEach(
                 frontend -> unreachableNodes(inventory.topology(), frontend).ifPresent(warnings::add));
-        return new ServiceLayout(frontends, warnings);
+        return new ServiceLayout(frontends, filter, warnings);
     }
 
     private static Optional<String> unreachableNodes(Topology topology, Frontend frontend) {
@@ -94,7 +94,7 @@ record ServiceLayout(List<Frontend> frontends, List<String> warnings) {
     }
 
     /** Returns the objects that are missing or differ. */
-    Site.Builder changes(Inventory inventory) {
+    Site changes(Inventory inventory) {
         BalancerIndex balancer = inventory.balancer();
         Site.Builder site = Site.newBuilder();
         for (Frontend frontend : frontends) {
@@ -112,7 +112,8 @@ record ServiceLayout(List<Frontend> frontends, List<String> warnings) {
         listeners().stream()
                 .filter(listener -> !balancer.ownListener(listener.getName()).equals(Optional.of(listener)))
                 .forEach(site::addListeners);
-        return site;
+        filter.changed().ifPresent(site::addPrefixLists);
+        return site.build();
     }
 
     /** The load balancer is the allocation: quorumlb gives a VIP to only one, whichever client requests it. */

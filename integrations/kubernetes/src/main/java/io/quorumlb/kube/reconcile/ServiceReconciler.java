@@ -28,21 +28,23 @@ final class ServiceReconciler {
         if (!service.finalizer()) {
             return new Step.AddFinalizer(service);
         }
+        var filter = new SourceFilter(inventory, service, spec.get().sourceRanges());
+        Optional<Site> restriction = filter.restrictExisting();
+        if (restriction.isPresent()) {
+            return new Step.Upsert(inventory.ownership().selector(), restriction.get());
+        }
         var report = new StatusReport(inventory, service, spec.get());
         try {
-            return serve(inventory, service, spec.get(), report, now);
+            return serve(inventory, service, ServiceLayout.of(inventory, service, spec.get(), filter, now), report);
         } catch (Rejection e) {
             return report.rejected(e.reason(), e.message());
         }
     }
 
-    private static Step serve(
-            Inventory inventory, KubeService service, ServiceSpec spec, StatusReport report, Instant now)
-            throws Rejection {
+    private static Step serve(Inventory inventory, KubeService service, ServiceLayout layout, StatusReport report) {
         Ownership ownership = inventory.ownership();
         ServiceId id = service.id();
-        ServiceLayout layout = ServiceLayout.of(inventory, service, spec, now);
-        Site changes = layout.changes(inventory).build();
+        Site changes = layout.changes(inventory);
         List<Listener> listeners = layout.listeners();
         SortedSet<String> names =
                 listeners.stream().map(Listener::getName).collect(Collectors.toCollection(TreeSet::new));
@@ -57,10 +59,14 @@ final class ServiceReconciler {
                     ownership.selector(),
                     changes.toBuilder().addAllListeners(obsolete).build());
         }
-        if (!obsolete.isEmpty()) {
+        if (!obsolete.isEmpty() || layout.filter().isObsolete()) {
             return new Step.Prune(
                     ownership.selector(ownership.unit(id)),
-                    Site.newBuilder().addAllListeners(listeners).build());
+                    Site.newBuilder()
+                            .addAllListeners(listeners)
+                            .addAllPrefixLists(
+                                    layout.filter().desired().stream().toList())
+                            .build());
         }
         Step step = report.programmed(layout);
         if (step instanceof Step.Publish publish) {
@@ -78,7 +84,8 @@ final class ServiceReconciler {
     /** The Service is empty unless it exists with the finalizer, which shows that the objects are its own. */
     private static Step release(Inventory inventory, ServiceId id, Optional<KubeService> service) {
         Collection<Listener> listeners = inventory.balancer().listenersOf(id);
-        String selector = inventory.ownership().selector(inventory.ownership().unit(id));
+        String unit = inventory.ownership().unit(id);
+        String selector = inventory.ownership().selector(unit);
         if (service.isEmpty()
                 && !listeners.stream()
                         .allMatch(listener -> inventory.isFromThisInstallation(listener.getLabelsMap()))) {
@@ -91,7 +98,7 @@ final class ServiceReconciler {
                 && service.get().status().condition(PublishedStatus.PROGRAMMED).isPresent()) {
             return StatusReport.withdrawn(service.get(), listeners);
         }
-        if (!listeners.isEmpty()) {
+        if (!listeners.isEmpty() || inventory.balancer().ownPrefixList(unit).isPresent()) {
             return new Step.Prune(selector, Site.getDefaultInstance());
         }
         return service.<Step>map(Step.RemoveFinalizer::new).orElseGet(Step.Done::new);

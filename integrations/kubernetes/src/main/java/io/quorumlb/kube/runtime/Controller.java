@@ -187,7 +187,7 @@ public final class Controller {
             if (revision == plannedAt) {
                 fail(
                         key,
-                        "Rejected",
+                        Reconciler.REJECTED,
                         "the write changed nothing: restore any quorumlb.io labels that were edited in quorumlb");
                 return;
             }
@@ -208,7 +208,7 @@ public final class Controller {
             if (step instanceof Step.Upsert upsert) {
                 e.fieldErrors().forEach(error -> inventory.avoidRejectedVip(upsert, error.field()));
             }
-            fail(key, "Rejected", "quorumlb rejected the change: " + e.getMessage());
+            fail(key, Reconciler.REJECTED, "quorumlb rejected the change: " + e.getMessage());
         } catch (UnavailableException | UnknownOutcomeException e) {
             // A snapshot needs a quorum, so further writes fail at once until there is one.
             feed.resync();

@@ -144,6 +144,9 @@ class RandomHistoryTest {
     }
 
     private static void assertServed(PublishedStatus status, ServiceSpec spec, List<Listener> listeners) {
+        assertTrue(spec.sourceRanges().isEmpty()
+                || listeners.stream()
+                        .noneMatch(listener -> listener.getAllowList().isEmpty()));
         if (!status.is(PublishedStatus.PROGRAMMED)) {
             return;
         }

@@ -247,7 +247,7 @@ final class Scenario {
                 e.fieldErrors().forEach(error -> inventory.avoidRejectedVip(upsert, error.field()));
             }
             if (key instanceof Key.OfService(var id)) {
-                perform(key, Reconciler.failed(inventory, id, "Rejected", message));
+                perform(key, Reconciler.failed(inventory, id, Reconciler.REJECTED, message));
             }
         }
     }
@@ -259,7 +259,7 @@ final class Scenario {
     }
 
     private void poll() {
-        watch.poll(Duration.ofSeconds(1)).forEach(change -> inventory.apply(change.getChange()));
+        api.poll(watch, Duration.ofSeconds(1)).forEach(inventory::apply);
     }
 
     /** Returns the controller's objects as the cluster has them. */
