@@ -262,7 +262,7 @@ final class Classifier {
                     case Action.Encap(Action.Header header) -> Encapsulation.add(header, fields);
                     case Action.Decap _ -> Encapsulation.remove(fields);
                     case Action.ConntrackClear _ -> SimulatedConntrack.clear(fields);
-                    case Action.Conntrack track -> track(track, fields, i == actions.size() - 1);
+                    case Action.Conntrack track -> track(track, fields, actions.subList(i + 1, actions.size()));
                     case Action.ToGroup(int id) -> toGroup(id, fields);
                     case Action.Resubmit(int table) -> lookUp(table, fields);
                     case Action.Unrecognised unknown ->
@@ -304,7 +304,7 @@ final class Classifier {
         }
 
         /** A recirculation works on a copy of the packet. The original continues untracked. */
-        private void track(Action.Conntrack track, long[] fields, boolean last) {
+        private void track(Action.Conntrack track, long[] fields, List<Action> rest) {
             int zone = track.zone() == Action.Conntrack.ZONE_IN_REGISTER
                     ? (int) fields[FieldIndex.of(Action.Conntrack.ZONE_REGISTER)] & ConntrackZones.ZONE_MAX
                     : track.zone();
@@ -313,12 +313,16 @@ final class Classifier {
                     .track(track, zone, fields, () -> apply(track.onCommit(), fields));
             if (track.next() != Action.Conntrack.NO_RECIRCULATION) {
                 long[] copy = fields.clone();
-                if (last) {
+                if (rest.isEmpty()) {
                     finalFields = copy;
                 }
                 fork(() -> lookUp(track.next(), copy));
             }
-            SimulatedConntrack.clear(fields);
+            // The datapath keeps the state for a following action in the same zone, which finds a translated packet's
+            // entry by it.
+            if (rest.isEmpty() || !(rest.getFirst() instanceof Action.Conntrack next && next.zone() == zone)) {
+                SimulatedConntrack.clear(fields);
+            }
         }
 
         /** Processes a copy of the packet, whose stack and whose end do not affect the original. */
