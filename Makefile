@@ -12,7 +12,7 @@ comma := ,
 space := $() $()
 selection = $(if $(TESTS),-Dtest='$(subst $(space),$(comma),$(TESTS))' -Dit.test='$(subst $(space),$(comma),$(TESTS))')
 BENCH := verify/benchmarks
-.PHONY: help build dev package test-package test-kernel install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-node bench-vip chaos soak storms
+.PHONY: help build dev package test-package test-kernel test-kubernetes install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-node bench-vip bench-kubernetes chaos soak storms
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -56,8 +56,8 @@ compile:
 test: compile ## run the linters and all tests but the long ones, including the lab with real packets (as root)
 	@$(call run_tests,-T3 -Pcluster)
 
-test-all: test ## run test, test-long, test-kernel, test-package and test-client (about two hours on two cores)
-	@$(MAKE) --no-print-directory --keep-going -j1 test-long test-kernel test-package test-client
+test-all: test ## run test, test-long, test-kernel, test-kubernetes, test-package and test-client (about two hours on two cores)
+	@$(MAKE) --no-print-directory --keep-going -j1 test-long test-kernel test-kubernetes test-package test-client
 
 test-long: compile ## run the tests tagged "long"; TESTS="TraceIT FaultsIT" selects classes
 	@$(call run_tests,-T2 -Pcluster$(comma)long $(selection))
@@ -71,6 +71,9 @@ test-package: package ## install, upgrade and purge the packages on Debian 12 an
 
 test-kernel: build ## run a complete node on the kernel datapath, in an emulated machine (as root)
 	@verify/cluster/kernel/test
+
+test-kubernetes: build ## test lbkube with a real API server, kube-proxy and packets (as root); TESTS="Outages" selects scenarios
+	@verify/kubernetes/rig test $(addprefix -k ,$(TESTS))
 
 test-client: install-client ## build proto/example against the installed client
 	$(MAVEN) -q -f proto/example/pom.xml package
@@ -111,6 +114,9 @@ bench-node: ## measure idle CPU, memory and controller restarts in the running l
 
 bench-vip: ## measure VIP failover in the running flat lab, beside keepalived with HAProxy (as root)
 	@$(BENCH)/bench-vip
+
+bench-kubernetes: build ## measure the time from a new Service to its first response, beside SIZES="1 100 1000" others (as root)
+	@verify/kubernetes/rig bench $(SIZES)
 
 chaos: ## list the faults that can be injected into the running lab
 	@for fault in $$(grep -lsE --exclude=lib.sh "^ *(announce_fault|record) " chaos/*); do sed -n "2,/^[^#]/s/^# //p" $$fault; echo; done

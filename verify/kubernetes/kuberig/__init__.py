@@ -1,0 +1,1 @@
+"""Kubernetes and quorumlb in network namespaces; see docs/internals/kubernetes-rig.md."""

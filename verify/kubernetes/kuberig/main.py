@@ -1,0 +1,44 @@
+"""The entry point inside the rig's namespaces."""
+
+import os
+import signal
+import sys
+import unittest
+from pathlib import Path
+
+from kuberig import bench, kubernetes, network, quorumlb
+from kuberig.system import WORK
+
+SERVING = WORK / "serving"
+
+
+def main(command: str, *arguments: str) -> None:
+    if not Path("/run/kuberig").exists():
+        sys.exit("this program reconfigures its network namespace; start it with verify/kubernetes/rig")
+    if command == "bench" and not all(size.isdecimal() and int(size) <= 2000 for size in arguments):
+        sys.exit(f"sizes {' '.join(arguments)}: expected numbers of Services, 0..2000")
+    # The JVMs' files in /tmp are named by PID, which is not unique across namespaces.
+    os.environ["JAVA_TOOL_OPTIONS"] = "-XX:-UsePerfData"
+    if not SERVING.exists():
+        print(f"starting quorumlb and Kubernetes; logs: {WORK}", file=sys.stderr)
+        network.create()
+        quorumlb.start()
+        kubernetes.start()
+    if command == "serve":
+        SERVING.touch()
+        print("ready; Ctrl-C stops the rig", file=sys.stderr)
+        signal.pause()
+    elif command == "bench":
+        bench.main([int(size) for size in arguments] or [1, 100, 1000])
+    else:
+        package = Path(__file__).parent
+        argv = ["rig test", "discover", "-v", "-s", str(package), "-t", str(package.parent), *arguments]
+        result = unittest.main(module=None, argv=argv, exit=False).result
+        sys.exit(0 if result.testsRun and result.wasSuccessful() else 1)
+
+
+if __name__ == "__main__":
+    try:
+        main(*sys.argv[1:])
+    except KeyboardInterrupt:
+        sys.exit(130)
