@@ -166,7 +166,8 @@ def finish(number):
 def udp(address, port, size, seconds, source_port=0):
     with connected(socket.SOCK_DGRAM, address, port, seconds, source_port) as sock:
         sock.send(bytes(int(size)))
-        return f"0 {sock.recv(65536).decode().strip()}"
+        response = sock.recv(65536)
+        return f"0 {response.decode().strip()}" if len(response) >= int(size) else "error truncated"
 
 
 def checksum(data):

@@ -64,6 +64,9 @@ class PrefixListCommandsTest {
         ok("prefix-list add office 192.0.2.0/24");
         ok("prefix-list create blocked 192.0.2.66");
         ok("listener set private --deny-list blocked");
+        rejected("listener set private --fragments yes", "use on or off");
+        ok("listener set private --fragments on");
+        traceUntil("192.0.2.9", "fragments: reassembled");
         assertShows(
                 traceUntil("192.0.2.66", "the client is in the deny list"), "deny list blocked: 192.0.2.66/32 matches");
         assertShows(traceUntil("192.0.2.9", " traced "), "allow list office: 192.0.2.0/24 matches");

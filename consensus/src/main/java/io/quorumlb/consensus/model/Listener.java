@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  *     no limit
  * @param allowList the name of the prefix list that clients must be in; empty to allow all
  * @param denyList the name of the prefix list whose clients are dropped
+ * @param fragments whether fragmented packets are forwarded
  * @param meta labels and the revision of the last change
  */
 @RecordBuilder
@@ -40,6 +41,7 @@ public record Listener(
         int connectionRate,
         Optional<String> allowList,
         Optional<String> denyList,
+        boolean fragments,
         ObjectMeta meta)
         implements ConfigObject, ListenerBuilder.With {
     /** The maximum of {@link #connectionRate}. */

@@ -206,6 +206,7 @@ public final class ModelCodec {
                 .setMaxNewConnectionsPerSecond(listener.connectionRate())
                 .setAllowList(listener.allowList().orElse(""))
                 .setDenyList(listener.denyList().orElse(""))
+                .setFragments(listener.fragments())
                 .putAllLabels(listener.meta().labels().values())
                 .setRevision(listener.meta().revision());
         TrafficCodec.toWire(listener.traffic(), message);
@@ -228,6 +229,7 @@ public final class ModelCodec {
                 message.getMaxNewConnectionsPerSecond(),
                 Optional.of(message.getAllowList()).filter(name -> !name.isEmpty()),
                 Optional.of(message.getDenyList()).filter(name -> !name.isEmpty()),
+                message.getFragments(),
                 meta("listener", message.getLabelsMap(), message.getRevision()));
     }
 

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.net.PrefixSet;
+import io.quorumlb.net.Protocol;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +31,10 @@ final class RandomFilters {
             case Command.CreateListener(String pool, var listener)
             when state.featureLevel() >= 2 ->
                 new Command.CreateListener(
-                        pool, listener.withAllowList(existing(state)).withDenyList(existing(state)));
+                        pool,
+                        listener.withAllowList(existing(state))
+                                .withDenyList(existing(state))
+                                .withFragments(listener.traffic().transport().equals(Optional.of(Protocol.UDP))));
             default -> command;
         };
     }

@@ -75,6 +75,7 @@ public final class TestObjects {
                 0,
                 Optional.empty(),
                 Optional.empty(),
+                false,
                 ObjectMeta.NONE);
     }
 

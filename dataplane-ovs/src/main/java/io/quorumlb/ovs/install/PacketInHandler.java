@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Handles packet-ins: rejects clients, forwards ICMP errors, responds to neighbour solicitations and releases source NAT
+ * Handles packet-ins: rejects clients, forwards ICMP errors and fragments, responds to neighbour solicitations and releases source NAT
  * connections.
  */
 final class PacketInHandler {
@@ -25,6 +25,7 @@ final class PacketInHandler {
     private final Supplier<Optional<SwitchIntent>> intent;
     private final LongAdder rejections = new LongAdder();
     private final LongAdder errorsForwarded = new LongAdder();
+    private final FragmentForwarder fragments = new FragmentForwarder();
 
     PacketInHandler(CookieOwner owner, ConntrackZones zones, Supplier<Optional<SwitchIntent>> intent) {
         this.owner = owner;
@@ -62,6 +63,16 @@ final class PacketInHandler {
                             .toList();
             errorsForwarded.add(translated.size());
             return translated;
+        }
+        if (Cookie.isKind(cookie, Cookie.Kind.REASSEMBLE)) {
+            return intent.get()
+                    .map(installed -> fragments.onFragment(packet, installed, System.nanoTime()))
+                    .orElse(List.of());
+        }
+        if (Cookie.isKind(cookie, Cookie.Kind.REFRAGMENT)) {
+            return intent.get()
+                    .map(installed -> FragmentForwarder.onExit(packet, installed))
+                    .orElse(List.of());
         }
         if (Cookie.isKind(cookie, Cookie.Kind.RELEASE)) {
             return SourceNatResponder.release(packet, zones);

@@ -8,6 +8,7 @@ import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.openflow.PacketInResponse;
 import io.quorumlb.ovs.packet.Icmpv6Repair;
 import io.quorumlb.ovs.packet.TransportFrame;
+import io.quorumlb.ovs.pipeline.FragmentFlows;
 import io.quorumlb.ovs.pipeline.PipelineTable;
 import io.quorumlb.ovs.pipeline.SourceNatFlows;
 import java.util.ArrayList;
@@ -41,6 +42,7 @@ final class SourceNatResponder {
                                 List.of(
                                         // A packet-out does not pass the nftables rule.
                                         new Action.SetField(Field.PKT_MARK, packet.register(Field.PKT_MARK)),
+                                        FragmentFlows.restoreFlag(packet::register),
                                         new Action.DecTtl(),
                                         new Action.Resubmit(PipelineTable.INGRESS.id())))));
     }

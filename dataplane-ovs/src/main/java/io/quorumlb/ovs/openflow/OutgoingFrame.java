@@ -23,7 +23,7 @@ public final class OutgoingFrame implements PacketInResponse {
         return bytes.clone();
     }
 
-    List<Action> actions() {
+    public List<Action> actions() {
         return actions;
     }
 }

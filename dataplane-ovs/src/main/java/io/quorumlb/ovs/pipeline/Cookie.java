@@ -138,7 +138,13 @@ public final class Cookie {
         /** A counted drop: the client is in the deny list. */
         DENIED(0x52),
         /** A counted drop: the client is not in the allow list. */
-        NOT_ALLOWED(0x53);
+        NOT_ALLOWED(0x53),
+        /** Sends a fragment to the controller for reassembly. */
+        REASSEMBLE(0x54),
+        /** Returns a reassembled packet to the controller before it leaves the switch. */
+        REFRAGMENT(0x55),
+        /** A counted drop: the controller could not reassemble a datagram. */
+        REASSEMBLY_FAILED(0x56);
 
         private final int code;
 

@@ -10,7 +10,7 @@ public enum DropCause {
     NO_MAC,
     /** No listener on the VIP matches the packet. */
     UNKNOWN_PORT,
-    /** The packet is an IP fragment. */
+    /** The packet is an IP fragment, and its listener does not forward fragments. */
     FRAGMENT,
     /** The TTL has expired. */
     TTL,
@@ -46,6 +46,10 @@ public enum DropCause {
     DENIED,
     /** The client is not in the listener's allow list. */
     NOT_ALLOWED,
+    /** The node's limit on fragments per second is exceeded. */
+    FRAGMENT_LIMIT,
+    /** A datagram's fragments were incomplete, overlapping or malformed. */
+    REASSEMBLY,
     /** A table missed although it should always match. This is a bug. */
     DEFECT;
 
@@ -87,12 +91,15 @@ public enum DropCause {
                     HANDOVER_SLOT,
                     SOURCE_FILTER,
                     PREFIX,
+                    REASSEMBLE,
+                    REFRAGMENT,
                     FINGERPRINT,
                     MARKER -> Optional.empty();
             case NAT_NEIGHBOUR -> Optional.of(NAT_NEIGHBOUR);
             case NO_MARK -> Optional.of(NO_MARK);
             case DENIED -> Optional.of(DENIED);
             case NOT_ALLOWED -> Optional.of(NOT_ALLOWED);
+            case REASSEMBLY_FAILED -> Optional.of(REASSEMBLY);
             case FRAGMENT -> Optional.of(FRAGMENT);
             case FAIL_CLOSE -> Optional.of(NO_MEMBER);
             case REJECT -> Optional.of(REJECTED);
@@ -177,6 +184,7 @@ public enum DropCause {
                             CLIENT_COPY,
                             SOURCE_FILTER,
                             PREFIXES,
+                            FRAGMENT_DROP,
                             FINGERPRINT,
                             MARKER -> DEFECT;
                 };

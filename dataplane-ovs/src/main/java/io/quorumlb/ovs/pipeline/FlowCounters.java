@@ -6,6 +6,7 @@ import io.quorumlb.ovs.flow.FlowMap;
 import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.InstalledMeter;
+import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import java.util.Collections;
 import java.util.HashMap;
@@ -112,6 +113,15 @@ public final class FlowCounters {
                 new FlowCounterKey.Dropped(DropCause.RATE_LIMIT, PipelineTable.CONNECTION_RATE.id(), pool, 0),
                 increase(dropped(meters.get(meter)), dropped(snapshot.meters().get(meter))),
                 PacketCount::plus));
+        for (Meter meter : List.of(FragmentFlows.REQUESTS, FragmentFlows.REPLIES, FragmentFlows.RELAYED)) {
+            InstalledMeter fragments = snapshot.otherMeters().get(meter.id());
+            if (fragments != null) {
+                increases.merge(
+                        new FlowCounterKey.Dropped(DropCause.FRAGMENT_LIMIT, PipelineTable.INGRESS.id(), 0, 0),
+                        increase(dropped(meters.get(meter.id())), dropped(fragments)),
+                        PacketCount::plus);
+            }
+        }
         for (int meter : List.of(CopyFlows.METER.id(), CopyFlows.SYN_METER.id())) {
             InstalledMeter copies = snapshot.otherMeters().get(meter);
             if (copies != null) {

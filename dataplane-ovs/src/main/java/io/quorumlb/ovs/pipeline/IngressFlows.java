@@ -23,7 +23,7 @@ import java.util.TreeSet;
  */
 final class IngressFlows {
     private static final int LOCAL = 1000;
-    private static final int FRAGMENT = 930;
+    static final int FRAGMENT = 930;
     private static final int ICMP = 920;
     private static final int GATEWAY = 910;
     private static final int VIP = 900;

@@ -41,7 +41,7 @@ final class PathPrediction {
         return members;
     }
 
-    private static Optional<ServedListener> listener(SwitchIntent intent, Tuple tuple) {
+    static Optional<ServedListener> listener(SwitchIntent intent, Tuple tuple) {
         return intent.listeners().stream()
                 .filter(listener -> matches(listener, tuple))
                 .min(Comparator.comparingInt(listener -> width(listener.traffic())));

@@ -91,6 +91,7 @@ public final class Pipeline {
         intent.probes().ifPresent(probes -> VipProbeFlows.add(intent, probes, pipeline.flows));
         ListenerFlows.add(intent, pipeline.flows);
         SourceFilterFlows.addShared(intent.filters(), pipeline.flows);
+        FragmentFlows.add(intent, pipeline.flows);
         SlotMarkFlows.addShared(intent, pipeline.flows);
         HandoverFlows.shared(pipeline.flows);
         ConnectionTableFlows.addShared(intent, pipeline.flows);
@@ -147,6 +148,7 @@ public final class Pipeline {
                 && before.segments().equals(after.segments())
                 && before.listeners().equals(after.listeners())
                 && before.filters().equals(after.filters())
+                && before.fragments().equals(after.fragments())
                 && before.routers().equals(after.routers())
                 && before.slotFunction() == after.slotFunction()
                 && before.zones().equals(after.zones())

@@ -150,6 +150,8 @@ public enum PipelineTable {
     SOURCE_FILTER(120),
     /** Subroutine: looks the source address up in a prefix list. */
     PREFIXES(PrefixFlows.TABLE),
+    /** Counts the fragmented packets that the controller drops. */
+    FRAGMENT_DROP(122),
     /** Shows which generation the switch holds; no packet reaches it. */
     MARKER(250);
 

@@ -74,6 +74,9 @@ public final class SlotSets {
                                 SourceNatFlows.RELEASE_METER,
                                 CopyFlows.METER,
                                 CopyFlows.SYN_METER,
+                                FragmentFlows.REQUESTS,
+                                FragmentFlows.REPLIES,
+                                FragmentFlows.RELAYED,
                                 AffinityFlows.METER),
                         ResponderFlows.meters().stream())
                 .toList();

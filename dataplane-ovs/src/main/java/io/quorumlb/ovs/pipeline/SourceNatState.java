@@ -50,6 +50,9 @@ final class SourceNatState {
     /** In {@link #PATH}: a SYN that has found the client-side entry of a recorded connection. */
     static final long REUSING = 1 << 17;
 
+    /** In {@link #PATH}, in every forwarding mode: the controller has reassembled the packet. */
+    static final long REASSEMBLED = 1 << 24;
+
     static final int NEW = 0x01;
     static final int RELATED = 0x04;
     static final int REPLY = 0x08;

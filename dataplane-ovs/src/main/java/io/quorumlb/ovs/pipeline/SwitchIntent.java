@@ -44,6 +44,7 @@ import java.util.TreeSet;
  * @param segmentClients whether hosts in the segments that call a VIP are served or rejected; otherwise their packets
  *     are dropped, as the released flows do
  * @param filters the listeners' allow and deny lists
+ * @param fragments the IDs of the listeners that forward fragmented packets
  * @param probes the paths of health checks to VIPs; empty if there are none
  * @param replication how the connection table is replicated; empty while the cluster uses the released flows
  */
@@ -60,10 +61,12 @@ public record SwitchIntent(
         ConntrackZones zones,
         boolean segmentClients,
         SourceFilters filters,
+        SortedSet<Integer> fragments,
         Optional<VipProbes> probes,
         Optional<Replication> replication)
         implements SwitchIntentBuilder.With {
     public SwitchIntent {
+        fragments = Collections.unmodifiableSortedSet(new TreeSet<>(fragments));
         routers = Collections.unmodifiableSortedSet(new TreeSet<>(routers));
         nextHops = Collections.unmodifiableSortedMap(new TreeMap<>(nextHops));
         segments = Collections.unmodifiableSortedMap(new TreeMap<>(segments));
@@ -93,6 +96,7 @@ public record SwitchIntent(
                 new ConntrackZones.ByPoolId(),
                 false,
                 SourceFilters.NONE,
+                new TreeSet<>(),
                 Optional.empty(),
                 Optional.empty());
     }

@@ -157,7 +157,7 @@ public final class TraceReader {
             case NO_MARK -> "the nftables rule of the slot function did not mark the packet";
             case DENIED -> "the client is in the deny list";
             case NOT_ALLOWED -> "the client is not in the allow list";
-            case FRAGMENT -> "an IP fragment";
+            case FRAGMENT, REASSEMBLE, REFRAGMENT, REASSEMBLY_FAILED -> "an IP fragment";
             case NO_SOURCE_PORT -> "this node has no source address with a free port in the member's segment";
             case CONNTRACK_FULL -> "the conntrack zone of source NAT is full";
             case NO_CONNECTION -> "the packet belongs to no connection and cannot open one";

@@ -5,6 +5,7 @@ import io.quorumlb.ovs.pipeline.AffinityPacketsTest;
 import io.quorumlb.ovs.pipeline.ConnectionRatePacketsTest;
 import io.quorumlb.ovs.pipeline.ConnectionTablePacketsTest;
 import io.quorumlb.ovs.pipeline.DirectPacketsTest;
+import io.quorumlb.ovs.pipeline.FragmentPacketsTest;
 import io.quorumlb.ovs.pipeline.HandoverOfUdpTest;
 import io.quorumlb.ovs.pipeline.HandoverPacketsTest;
 import io.quorumlb.ovs.pipeline.OwnedVipPacketsTest;
@@ -56,7 +57,7 @@ class KernelDatapathTest {
                 SweepPacketsTest.class),
         SOURCE_NAT(SourceNatPacketsTest.class, SourceNatFailoverPacketsTest.class),
         SLOT_MARK(KernelSlotMarksTest.class, SlotMarkPacketsTest.class),
-        ADMISSION(SourceFilterPacketsTest.class),
+        ADMISSION(SourceFilterPacketsTest.class, FragmentPacketsTest.class),
         SHARED_STATE(ReplyEntryPacketsTest.class, AffinityPacketsTest.class);
 
         @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list

@@ -65,6 +65,8 @@ class PipelineDocumentTest {
             sharing(IpFamily.IPV6),
             sharingReplicated(),
             directAndLimited(),
+            FragmentPacketsTest.enabled(directAndLimited()),
+            FragmentPacketsTest.enabled(replicated(DatapathType.NETDEV)),
             SourceFilterFlowsTest.filtered(
                     DualStackFixture.intent(),
                     SourceFilterFlowsTest.list("::/0", "10.0.0.0/8"),

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -114,6 +115,7 @@ public class SegmentClientPacketsTest {
                 released.zones(),
                 true,
                 SourceFilters.NONE,
+                new TreeSet<>(),
                 released.probes(),
                 Optional.empty());
     }

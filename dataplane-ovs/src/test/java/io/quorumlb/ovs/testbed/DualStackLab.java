@@ -235,7 +235,7 @@ public final class DualStackLab implements AutoCloseable {
     }
 
     /** Asks again as a node does: the first answer to a cold JVM on a slow machine may come too late. */
-    static OvsDatapath connected(OvsDatapath node) {
+    public static OvsDatapath connected(OvsDatapath node) {
         for (int left = 4; ; left--) {
             try {
                 node.readBack();

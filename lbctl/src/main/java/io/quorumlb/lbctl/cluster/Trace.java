@@ -74,6 +74,9 @@ public final class Trace implements SessionCommand {
 
     /** Prints the VIP's owner and the pool's mode, once for all nodes that agree, and each node's source addresses. */
     private static void showContext(TracePacketResponse response, Page page) {
+        if (response.getTracesList().stream().anyMatch(NodeTrace::getFragments)) {
+            page.line("fragments: reassembled by the controller, then forwarded in the same way");
+        }
         response.getTracesList().stream()
                 .map(NodeTrace::getSourceFilter)
                 .filter(result -> !result.isEmpty())

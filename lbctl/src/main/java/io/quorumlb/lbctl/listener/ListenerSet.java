@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 /** Updates a listener in one revision. */
 @Command(
         description =
-                "Update a listener. Sets the pool, hash fields, affinity, connection rate, source filters, when-empty policy and labels"
+                "Update a listener. Sets the pool, hash fields, affinity, connection rate, source filters, fragments, when-empty policy and labels"
                         + " in one revision. Omitted options keep their current values.",
         footer = {"# Switch a listener to another pool", "lbctl listener set web-http --pool web-green"})
 public final class ListenerSet implements SessionCommand {

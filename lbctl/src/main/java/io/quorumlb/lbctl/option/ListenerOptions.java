@@ -51,6 +51,13 @@ public final class ListenerOptions {
             description = "Drop the clients in this prefix list, even if they are allowed. Default: none.")
     private Optional<String> denyList = Optional.empty();
 
+    @Option(
+            names = "--fragments",
+            paramLabel = "on|off",
+            description =
+                    "Forward fragmented requests and replies, such as large DNS responses, at a limited rate. Default: off.")
+    private Optional<String> fragments = Optional.empty();
+
     /**
      * Applies the specified options.
      *
@@ -61,6 +68,14 @@ public final class ListenerOptions {
         affinity.map(value -> EnumNames.parse(Affinity.values(), value, "--affinity"))
                 .ifPresent(listener::setAffinity);
         connectionRate.ifPresent(listener::setMaxNewConnectionsPerSecond);
+        fragments.ifPresent(value -> listener.setFragments(
+                switch (value) {
+                    case "on" -> true;
+                    case "off" -> false;
+                    default ->
+                        throw new CommandFailure(
+                                ExitCode.USAGE, "--fragments: '%s' is invalid; use on or off".formatted(value));
+                }));
         allowList.map(name -> requireList("allow-list", name)).ifPresent(listener::setAllowList);
         denyList.map(name -> requireList("deny-list", name)).ifPresent(listener::setDenyList);
         whenEmpty

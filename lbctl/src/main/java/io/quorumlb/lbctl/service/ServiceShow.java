@@ -87,6 +87,9 @@ public final class ServiceShow implements SessionCommand {
         if (!listener.getDenyList().isEmpty()) {
             page.line("deny list: " + listener.getDenyList());
         }
+        if (listener.getFragments()) {
+            page.line("fragments: on");
+        }
         new MembersView().show(members, page.blankLine());
         if (!members.getNextPageToken().isEmpty()) {
             page.line("for all members: lbctl member list --pool " + listener.getPool());

@@ -161,6 +161,7 @@ final class ConvergenceCheck {
                                 node.ovs.flows(), latest.model().listeners().keySet())
                         .or(() -> world.checks.switches.astray(node, 0, PACKETS))
                         .or(() -> FilterChecks.mismatch(world, node))
+                        .or(() -> FragmentChecks.mismatch(world, node))
                 : Optional.of("has an outdated or wrong slot table");
     }
 }

@@ -39,7 +39,7 @@ final class FilterRequests {
     }
 
     void addTo(Listener.Builder listener) {
-        listener.setAllowList(existingOrNone()).setDenyList(existingOrNone());
+        listener.setAllowList(existingOrNone()).setDenyList(existingOrNone()).setFragments(dice.percent(25));
     }
 
     private String existingOrNone() {

@@ -8,6 +8,8 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.net.PrefixSet;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.net.Traffic;
 import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.state.DoctorFinding;
 import io.quorumlb.node.core.report.state.FindingCode;
@@ -101,6 +103,28 @@ class AdmissionTest {
         cluster.log.operator(new Command.SetListener("web", listener));
         cluster.run(AUDIT);
         assertEquals(List.of(), prefixes.get());
+    }
+
+    @Test
+    void doctorNamesTheVipOfDroppedFragmentsAndTheOptionInstallsTheirFlows() {
+        Listener listener = cluster.log.state().model().listeners().find(1).orElseThrow();
+        assertEquals(List.of(), findings(FindingCode.FRAGMENTS_OFF));
+        n1.ovs.flows.values().stream()
+                .filter(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.FRAGMENT))
+                .forEach(flow -> n1.ovs.packets.put(flow.key(), 3L));
+        cluster.run(AUDIT);
+        assertEquals(List.of(), findings(FindingCode.FRAGMENTS_OFF), "only TCP is served");
+        cluster.log.operator(new Command.SetListener("web", listener.withTraffic(Traffic.port(Protocol.UDP, 53))));
+        cluster.run(AUDIT);
+        assertTrue(findings(FindingCode.FRAGMENTS_OFF).getFirst().endsWith("some were sent to " + listener.vip()));
+        for (boolean enabled : List.of(true, false)) {
+            cluster.log.operator(new Command.SetListener("web", listener.withFragments(enabled)));
+            cluster.run(AUDIT);
+            assertEquals(
+                    enabled,
+                    n1.ovs.flows.values().stream()
+                            .anyMatch(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.REASSEMBLE)));
+        }
     }
 
     @Test

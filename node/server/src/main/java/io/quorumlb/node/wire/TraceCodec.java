@@ -125,8 +125,10 @@ public final class TraceCodec {
 
     private static void addNames(PacketPath path, Model model, io.quorumlb.proto.v1.NodeTrace.Builder message) {
         path.listener()
-                .ifPresent(
-                        id -> model.listeners().find(id).ifPresent(listener -> message.setListener(listener.name())));
+                .ifPresent(id -> model.listeners()
+                        .find(id)
+                        .ifPresent(
+                                listener -> message.setListener(listener.name()).setFragments(listener.fragments())));
         path.pool()
                 .ifPresent(id -> model.pools()
                         .find(id)

@@ -39,9 +39,11 @@ public final class ManyFlowsBench {
 
     private ManyFlowsBench() {}
 
+    private record Size(int pools, int prefixes) {}
+
     /** Prints the table. */
     public static void main(String[] arguments) throws IOException, DatapathException {
-        for (int pools : List.of(12, 500)) {
+        for (Size size : List.of(new Size(12, 0), new Size(12, 10_000), new Size(500, 0))) {
             Path directory = Files.createTempDirectory("ovs-bench");
             var bridge = new OvsBridge(directory, PrivateSwitch.BRIDGE, Duration.ofMinutes(1), Duration.ofMinutes(1));
             try (var ovs = new PrivateSwitch(directory);
@@ -54,15 +56,20 @@ public final class ManyFlowsBench {
                         datapath,
                         Long.parseLong(Files.readString(ovs.directory().resolve("ovs-vswitchd.pid"))
                                 .strip()),
-                        pools);
+                        size);
             }
         }
     }
 
-    private static void run(OvsDatapath datapath, long switchPid, int pools) throws DatapathException {
-        List<SwitchIntent> intents = List.of(intent(pools, 100), intent(pools, 0));
+    private static void run(OvsDatapath datapath, long switchPid, Size size) throws DatapathException {
+        int pools = size.pools();
+        SourceFilters filters = denying(size.prefixes());
+        List<SwitchIntent> intents = List.of(
+                intent(pools, 100).withFilters(filters), intent(pools, 0).withFilters(filters));
         FlowSet empty = datapath.readBack().own();
-        System.out.printf("%n%-36s %10s %10s %10s%n", pools + " pools, mean ms", "elapsed", "CPU, ours", "CPU, OVS");
+        System.out.printf(
+                "%n%-36s %10s %10s %10s%n",
+                "%d pools, %d prefixes, mean ms".formatted(pools, size.prefixes()), "elapsed", "CPU, ours", "CPU, OVS");
         measure("install all and read back", switchPid, 1, _ -> {
             datapath.install(FlowDelta.between(empty, Pipeline.flowSet(intents.getFirst())));
             var _ = datapath.readBack();
@@ -80,6 +87,22 @@ public final class ManyFlowsBench {
                     Pipeline.flowSet(intents.get(round % 2), one), Pipeline.flowSet(intents.get(1 - round % 2), one)));
             var _ = datapath.readBack(one);
         });
+        if (size.prefixes() > 0) {
+            List<FlowSet> versions =
+                    List.of(held, Pipeline.flowSet(intents.getFirst().withFilters(denying(size.prefixes() - 1))));
+            measure("change one prefix and read back", switchPid, 10, round -> {
+                datapath.install(FlowDelta.between(versions.get(round % 2), versions.get(1 - round % 2)));
+                var _ = datapath.readBack();
+            });
+        }
+    }
+
+    private static SourceFilters denying(int prefixes) {
+        return prefixes == 0
+                ? SourceFilters.NONE
+                : new SourceFilters(
+                        new TreeMap<>(Map.of(1, new SourceFilters.Filter(Optional.empty(), Optional.of(1)))),
+                        new TreeMap<>(Map.of(1, SourceFilterFlowsTest.many(prefixes))));
     }
 
     private interface Work {

@@ -68,9 +68,11 @@ final class DoctorIT {
 
     @Test
     void nothingThatIsNotPlantedIsFound(Lab lab) {
-        // Earlier tests alter flows and send rejected peer calls. The test host may be low on disk, forward packets or
+        // Earlier tests alter flows and send fragments and rejected peer calls. The test host may be low on disk,
+        // forward packets or
         // step its clock.
-        List<String> left = List.of("flows-altered", "peer-refused", "disk-nearly-full", "ip-forward-on", "clock-step");
+        List<String> left = List.of(
+                "fragments-off", "flows-altered", "peer-refused", "disk-nearly-full", "ip-forward-on", "clock-step");
         PollTimer.start().until("nothing else is found", SOON, () -> {
             DiagnoseResponse response = diagnosed(lab);
             List<Finding> found = response.getFindingsList().stream()

@@ -50,6 +50,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Computes the desired switch state from the committed state and this node's network state. */
@@ -286,6 +287,7 @@ public final class SwitchIntents {
                 step.settings.conntrackZones(),
                 step.log.cluster().featureLevel() >= SEGMENT_CLIENTS_LEVEL,
                 step.datapath.parts().filters(),
+                step.datapath.parts().fragments(),
                 VipProbePaths.desired(step, snapshot, segments),
                 ReplicationPaths.desired(step, segments)));
     }
@@ -303,6 +305,10 @@ public final class SwitchIntents {
         if (!inputs.isSameAs(parts.listenerInputs())) {
             step.datapath = step.datapath.withParts(parts.withListenerInputs(inputs)
                     .withFilters(filters(model))
+                    .withFragments(model.listeners().values().stream()
+                            .filter(Listener::fragments)
+                            .map(Listener::id)
+                            .collect(Collectors.toCollection(TreeSet::new)))
                     .withListeners(model.listeners().values().stream()
                             .map(listener -> served(step, listener))
                             .toList()));

@@ -4,6 +4,8 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.install.state.RepairState;
 import io.quorumlb.node.core.leader.LeaderStepDown;
 import io.quorumlb.node.core.report.NodeProblems;
@@ -17,10 +19,13 @@ import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.SwitchDatabase;
 import io.quorumlb.ovs.pipeline.DropCause;
 import io.quorumlb.ovs.pipeline.FlowCounterKey;
+import io.quorumlb.ovs.pipeline.FragmentFlows;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.TrackedConnections;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Derives doctor findings from a node's state: its {@link NodeProblems}, and the conditions that are left out of its
@@ -54,6 +59,7 @@ public final class StateFindings {
         findings.checkSourcePorts(now);
         findings.checkRefusedClients(now);
         findings.checkSourceFilters();
+        findings.checkFragments(now);
         findings.checkSlotFunction(now);
         state.datapath().setup().database().ifPresent(findings::checkDatabase);
         findings.checkBgpSessions();
@@ -133,6 +139,41 @@ public final class StateFindings {
                                         now.since(at).toSeconds()));
             }
         });
+    }
+
+    /** TCP avoids fragments, so with only TCP listeners they are stray ones and no reason for advice. */
+    private void checkFragments(MonotonicTime now) {
+        boolean optionCanHelp = state.cluster().model().listeners().values().stream()
+                .anyMatch(listener ->
+                        !listener.fragments() && !listener.traffic().transport().equals(Optional.of(Protocol.TCP)));
+        state.counters().droppedAt().forEach((drop, at) -> {
+            boolean off = optionCanHelp && drop.cause() == DropCause.FRAGMENT;
+            if ((off || drop.cause() == DropCause.FRAGMENT_LIMIT)
+                    && now.since(at).compareTo(RECENT_CLIENTS) <= 0) {
+                add(
+                        off ? FindingCode.FRAGMENTS_OFF : FindingCode.FRAGMENT_LIMIT,
+                        "the switch dropped %d IP fragments, the last %d s ago%s"
+                                .formatted(
+                                        state.counters().rated(drop).total().packets(),
+                                        now.since(at).toSeconds(),
+                                        off
+                                                ? fragmentedVip()
+                                                        .map(vip -> "; some were sent to " + vip)
+                                                        .orElse("")
+                                                : ""));
+            }
+        });
+    }
+
+    private Optional<IpAddress> fragmentedVip() {
+        return state.datapath()
+                .verified()
+                .flatMap(intent -> state.datapath()
+                        .snapshot()
+                        .flatMap(snapshot -> intent.listeners().stream()
+                                .map(ServedListener::vip)
+                                .filter(vip -> FragmentFlows.hasDropped(intent, snapshot, vip))
+                                .findFirst()));
     }
 
     private void checkSourceFilters() {

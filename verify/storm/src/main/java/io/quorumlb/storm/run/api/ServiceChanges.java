@@ -104,8 +104,10 @@ final class ServiceChanges {
         }
         Site.Builder site = Site.newBuilder().addPrefixLists(allowed).addPrefixLists(denied);
         service.listeners()
-                .forEach(listener -> site.addListeners(
-                        listener.toBuilder().setAllowList(allowed.getName()).setDenyList(denied.getName())));
+                .forEach(listener -> site.addListeners(listener.toBuilder()
+                        .setAllowList(allowed.getName())
+                        .setDenyList(denied.getName())
+                        .setFragments(dice.percent(50))));
         return new Change(
                 ApplyRequest.newBuilder().setSite(site),
                 ApplyRequest.newBuilder().setSite(Site.newBuilder().addAllListeners(service.listeners())));

@@ -15,6 +15,7 @@ import java.util.TreeSet;
  * @param poolsWithDeleted the served pools that have a member which is no longer configured
  * @param listeners the served listeners
  * @param filters their allow and deny lists
+ * @param fragments the IDs of those that forward fragments
  * @param listenerInputs the inputs from which the listeners were derived
  */
 @RecordBuilder
@@ -22,10 +23,11 @@ public record IntentParts(
         SortedSet<Integer> poolsWithDeleted,
         List<ServedListener> listeners,
         SourceFilters filters,
+        SortedSet<Integer> fragments,
         DecisionInputs listenerInputs)
         implements IntentPartsBuilder.With {
     static final IntentParts NONE =
-            new IntentParts(new TreeSet<>(), List.of(), SourceFilters.NONE, DecisionInputs.NOTHING);
+            new IntentParts(new TreeSet<>(), List.of(), SourceFilters.NONE, new TreeSet<>(), DecisionInputs.NOTHING);
 
     public IntentParts {
         poolsWithDeleted = Collections.unmodifiableSortedSet(poolsWithDeleted);

@@ -370,6 +370,16 @@ public enum FindingCode {
             Severity.WARNING,
             "A listener's source filter drops every client, for example because its allow list has no prefix of the VIP's address family.",
             "Add the clients' networks with 'lbctl prefix-list add PREFIX-LIST PREFIX', or serve all clients with 'lbctl listener set LISTENER --no-allow-list'."),
+    FRAGMENTS_OFF(
+            "fragments-off",
+            Severity.WARNING,
+            "In the last 10 minutes, this node dropped IP fragments while a listener for UDP or all protocols has `fragments` off.",
+            "If a service needs datagrams above the MTU, run 'lbctl listener set LISTENER --fragments on'. Stray fragments from the internet need no action."),
+    FRAGMENT_LIMIT(
+            "fragment-limit",
+            Severity.WARNING,
+            "In the last 10 minutes, IP fragments arrived faster than this node reassembles them. Unfragmented traffic is not affected.",
+            "Block a flood at the router, or make the application send smaller datagrams. 'lbctl node drops' shows the current rate of drops."),
     FLOWS_ALTERED(
             "flows-altered",
             Severity.WARNING,
