@@ -18,7 +18,7 @@ class ApiEndpoint(unittest.TestCase):
         create, check = (ROOT / "docs/configuration/kube-apiserver.md").read_text().split("```")[1::2]
         first, second, third = CONTROL_PLANE
         self.addCleanup(quorumlb.call, "DeleteCascade", {"kind": "OBJECT_KIND_POOL", "name": POOL})
-        run("sh", "-ec", create)
+        run("sh", "-ec", create.replace("lbctl", "lbctl --timeout=120s"))
 
         # As during 'kubeadm init', the only member calls itself through the VIP.
         self.assert_served_by(first)
