@@ -3,6 +3,7 @@ package io.quorumlb.kube;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.quorumlb.client.ClientBuilder;
 import io.quorumlb.client.QuorumlbClient;
 import java.nio.file.Files;
@@ -74,7 +75,11 @@ final class ConnectionOptions {
         config.setRequestTimeout((int) TIMEOUT.toMillis());
         // The work queue retries, without holding up other Services.
         config.setRequestRetryBackoffLimit(0);
-        return new KubernetesClientBuilder().withConfig(config).build();
+        try {
+            return new KubernetesClientBuilder().withConfig(config).build();
+        } catch (KubernetesClientException e) {
+            throw new IllegalArgumentException("cannot load the Kubernetes certificates or key: " + e.getMessage(), e);
+        }
     }
 
     private static Config read(Path file) {

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.client.extended.leaderelection.resourcelock.LeaderE
 import io.fabric8.kubernetes.client.extended.leaderelection.resourcelock.LeaseLock;
 import io.fabric8.kubernetes.client.extended.leaderelection.resourcelock.Lock;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +56,10 @@ public final class Leadership {
         var callbacks = new LeaderCallbacks(
                 () -> state = State.LEADING,
                 () -> state = State.LOST,
-                leader -> LOG.info("event=leader-changed leader={} self={}", leader, identity.equals(leader)));
+                leader -> LOG.info(
+                        "event=leader-changed leader={} self={}",
+                        Objects.requireNonNullElse(leader, "none"),
+                        identity.equals(leader)));
         var config = new LeaderElectionConfig(
                 new ObservedLock(), duration, renewDeadline, renewDeadline.dividedBy(5), callbacks, true, name);
         election = new LeaderElector(client, config, Thread::startVirtualThread).start();

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.dsl.Informable;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
+import java.net.ConnectException;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -31,10 +32,13 @@ final class ResourceWatch<T extends HasMetadata> implements ResourceEventHandler
         var _ = informer.addEventHandler(this)
                 .exceptionHandler((_, error) -> {
                     Throwable cause = error;
-                    while (cause.getCause() != null) {
+                    while (cause.getCause() != null && !(cause instanceof ConnectException)) {
                         cause = cause.getCause();
                     }
-                    LOG.warn("event=watch-failed kind={} {}", kind, cause.toString());
+                    LOG.warn(
+                            "event=watch-failed kind={} {}",
+                            kind,
+                            cause instanceof ConnectException ? "cannot connect to the API server" : cause.toString());
                     return true;
                 })
                 .start();

@@ -47,7 +47,7 @@ public final class BalancerFeed implements Runnable {
                     follow();
                 } catch (QuorumlbException e) {
                     Optional<String> next = Optional.of("cannot read quorumlb: " + e.getMessage());
-                    if (!next.equals(problem)) {
+                    if (!next.equals(problem) && !Thread.currentThread().isInterrupted()) {
                         LOG.warn("event=quorumlb-unavailable {}", e.getMessage());
                     }
                     problem = next;

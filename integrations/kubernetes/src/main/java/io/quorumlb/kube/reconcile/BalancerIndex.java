@@ -124,7 +124,11 @@ final class BalancerIndex {
     private void onLoadBalancer(ChangeKind kind, LoadBalancer loadBalancer) {
         for (IpAddress vip : vips(loadBalancer)) {
             set(loadBalancers, vip, after(kind, loadBalancer)).ifPresent(_ -> used.remove(vip));
-            after(kind, vip).ifPresentOrElse(used::add, dirty::markRelease);
+            // A rejected Service may wait for a deleted VIP, or still show a new one in its status.
+            if (kind == ChangeKind.CHANGE_KIND_DELETED || used.contains(vip)) {
+                dirty.markRelease();
+            }
+            after(kind, vip).ifPresent(used::add);
             dirty.mark(new Key.OfAddress(vip));
             listenersOn(vip).forEach(this::markService);
         }

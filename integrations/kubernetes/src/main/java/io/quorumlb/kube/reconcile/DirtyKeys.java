@@ -25,7 +25,7 @@ final class DirtyKeys {
         topology = true;
     }
 
-    /** Records that an address or a port may have become available. */
+    /** Records that an address or a port has changed its owner. */
     void markRelease() {
         release = true;
     }

@@ -75,7 +75,7 @@ record StatusReport(Inventory inventory, KubeService service, ServiceSpec spec) 
                     truncate("ports %s are not served: use TCP or UDP".formatted(unsupported))));
         }
         List<IpAddress> addresses = spec.families().stream()
-                .flatMap(family -> address(family).stream())
+                .flatMap(family -> address(family, programmed).stream())
                 .toList();
         var status = new PublishedStatus(
                 addresses,
@@ -95,14 +95,15 @@ record StatusReport(Inventory inventory, KubeService service, ServiceSpec spec) 
                                 .toList());
     }
 
-    /** Without listeners, the status keeps an unused address, so that the Service gets it back after quorumlb has been rebuilt. */
-    private Optional<IpAddress> address(IpFamily family) {
+    /** A rejected Service keeps an unused address in its status, so that it gets it back after quorumlb has been rebuilt. */
+    private Optional<IpAddress> address(IpFamily family, Condition programmed) {
         return inventory
                 .balancer()
                 .listenerOf(service.id(), family)
                 .map(BalancerIndex::vip)
                 .or(() -> service.status().addresses().stream()
-                        .filter(address -> address.family() == family
+                        .filter(address -> !programmed.status()
+                                && address.family() == family
                                 && !inventory.balancer().isVip(address))
                         .findFirst());
     }

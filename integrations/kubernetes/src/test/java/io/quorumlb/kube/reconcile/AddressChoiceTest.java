@@ -19,13 +19,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
+@ResourceLock(DevCluster.LOCK)
 class AddressChoiceTest {
     @RegisterExtension
-    static final DevCluster CLUSTER = new DevCluster(25_600);
+    static final DevCluster CLUSTER = new DevCluster();
 
     private final Scenario scenario = CLUSTER.scenario();
 
@@ -153,6 +155,19 @@ class AddressChoiceTest {
                 scenario.objects().getListenersList().stream()
                         .map(Listener::getVip)
                         .toList());
+    }
+
+    @Test
+    void statusDropsAddressesThatAreSkippedOrTaken() {
+        scenario.apply("dual", spec().preferDualStack());
+        scenario.apply("broken", spec());
+        scenario.wipe();
+        scenario.restart(Scenario.settings("lan=10.60.0.100/30", "public=10.99.0.8"));
+        scenario.apply("broken", spec().pool("missing"));
+        assertEquals("10.60.0.100", scenario.addresses("dual"));
+        assertEquals("10.60.0.101", scenario.addresses("broken"));
+        scenario.apply("taker", spec().addresses("10.60.0.101"));
+        assertEquals("", scenario.addresses("broken"));
     }
 
     @Test

@@ -8,15 +8,14 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A dev cluster for the duration of a test class. */
+/** A dev cluster for the duration of a test class, which must hold {@link #LOCK}. */
 final class DevCluster implements BeforeAllCallback, AfterAllCallback {
-    private final int port;
+    static final String LOCK = "dev cluster";
+
+    private static final int PORT = 25_600;
+
     private Optional<TestCluster> cluster = Optional.empty();
     private Optional<QuorumlbClient> client = Optional.empty();
-
-    DevCluster(int port) {
-        this.port = port;
-    }
 
     Scenario scenario() {
         return new Scenario(client.orElseThrow(), Scenario.SETTINGS);
@@ -24,7 +23,7 @@ final class DevCluster implements BeforeAllCallback, AfterAllCallback {
 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
-        cluster = Optional.of(new TestCluster(port));
+        cluster = Optional.of(new TestCluster(PORT));
         client = cluster.map(started -> started.only(1).build());
     }
 

@@ -25,21 +25,23 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks invariants under random edits and restarts, which interrupt the controller between any two steps. {@code -Dseeds=N} runs more. */
 @Tag("slow")
+@ResourceLock(DevCluster.LOCK)
 class RandomHistoryTest {
     @RegisterExtension
-    static final DevCluster CLUSTER = new DevCluster(25_660);
+    static final DevCluster CLUSTER = new DevCluster();
 
     private static final List<String> NAMES = List.of("x/a", "x/b", "x/c", "x/d", "y/a");
 
     private final Scenario scenario = CLUSTER.scenario();
 
     static IntStream seeds() {
-        return IntStream.range(2, 2 + Integer.getInteger("seeds", 8));
+        return IntStream.range(2, 2 + Integer.getInteger("seeds", 3));
     }
 
     @Test

@@ -29,8 +29,8 @@ import java.util.stream.LongStream;
  */
 public final class ReconcileBench {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    private static final int WARM_UP = 40;
-    private static final int ROUNDS = 7;
+    private static final int WARM_UP = 100;
+    private static final int ROUNDS = 15;
 
     private record Sample(long cpuNanos, long bytes, int steps, long processNanos) {}
 

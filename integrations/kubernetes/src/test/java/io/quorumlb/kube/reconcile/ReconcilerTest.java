@@ -27,13 +27,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
+@ResourceLock(DevCluster.LOCK)
 class ReconcilerTest {
     @RegisterExtension
-    static final DevCluster CLUSTER = new DevCluster(25_630);
+    static final DevCluster CLUSTER = new DevCluster();
 
     private final Scenario scenario = CLUSTER.scenario();
 

@@ -238,6 +238,7 @@ final class Scenario {
             String message = String.valueOf(e.getMessage());
             // Health is not part of the revision, so a listener's move can race with a first health check.
             if (e.isConflict() || message.contains("has no eligible members")) {
+                steps.removeLast();
                 poll();
                 queue.add(key);
                 return;

@@ -12,11 +12,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 @Tag("slow")
+@ResourceLock(DevCluster.LOCK)
 class SourceFilterTest {
     @RegisterExtension
-    static final DevCluster CLUSTER = new DevCluster(25_720);
+    static final DevCluster CLUSTER = new DevCluster();
 
     private final Scenario scenario = CLUSTER.scenario();
 
