@@ -41,6 +41,8 @@ x-lab-bridges: &lab-bridges "qlb-uplink:qlb-p2:qlb-p3:qlb-client"
 
 x-member-sysctls: &member-sysctls
   net.ipv4.ip_forward: 0
+  # The storm's tunnel interface receives packets of clients whose route is elsewhere.
+  net.ipv4.conf.default.rp_filter: 2
   # Direct return: a member that has a VIP must not use it in ARP.
   net.ipv4.conf.all.arp_ignore: 1
   net.ipv4.conf.all.arp_announce: 2

@@ -144,6 +144,12 @@
         </dependency>
         <dependency>
           <groupId>io.quorumlb</groupId>
+          <artifactId>dataplane-ovs</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.quorumlb</groupId>
           <artifactId>node-dev</artifactId>
           <scope>test</scope>
           <exclusions>

@@ -11,8 +11,39 @@ public final class ProbeNetwork {
     /** The name of the switch's internal port. */
     public static final String INTERFACE = "lb-probe";
 
-    /** The number of stand-in addresses per family. */
-    public static final int STAND_INS = (1 << 20) - 16;
+    /** The number of stand-in addresses per family for direct pools. Tunnels use the upper half of the network. */
+    public static final int STAND_INS = (1 << 19) - 16;
+
+    /** The number of low bits in which the addresses of one family differ. */
+    public static final int HOST_BITS = 20;
+
+    /** A block of stand-in addresses for tunnels. */
+    public enum Block {
+        /** Outer destinations, each for one member: 254.184.0.0/14. */
+        ENDPOINTS(0x8_0000, 0x4_0000),
+        /** Destinations of probes, each for one VIP on one member. */
+        PROBES(0xc_0000, 0x3_0000),
+        /** Outer sources, each for one network that may send overflow. */
+        SENDERS(0xf_0000, 0xffff);
+
+        private final int first;
+        private final int size;
+
+        Block(int first, int size) {
+            this.first = first;
+            this.size = size;
+        }
+
+        /** Returns the number of addresses per family. */
+        public int size() {
+            return size;
+        }
+
+        /** Returns an address of the block. Any number is valid, and counts modulo the size. */
+        public IpAddress standIn(IpFamily family, int number) {
+            return address(family, first + Math.floorMod(number, size));
+        }
+    }
 
     private static final int IPV4_NETWORK = 254 << 24 | 176 << 16;
     private static final int IPV4_LENGTH = 12;
@@ -39,7 +70,8 @@ public final class ProbeNetwork {
         return address(family, FIRST_STAND_IN + Math.floorMod(number, STAND_INS));
     }
 
-    private static IpAddress address(IpFamily family, int host) {
+    /** Returns the address with a host number of {@link #HOST_BITS} bits. */
+    public static IpAddress address(IpFamily family, int host) {
         return switch (family) {
             case IPV4 -> new Ipv4Address(IPV4_NETWORK | host);
             case IPV6 -> new Ipv6Address(IPV6_NETWORK, host);

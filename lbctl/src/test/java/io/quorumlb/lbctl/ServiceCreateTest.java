@@ -92,7 +92,7 @@ class ServiceCreateTest {
                 "192.0.2.50:80 2001:db8::1 | must have the same address family",
                 "192.0.2.50:all 192.0.2.21 | needs a port for its health check",
                 "192.0.2.50:53 192.0.2.21 --protocol udp | a UDP service has no default health check",
-                "192.0.2.50:80 192.0.2.21 --forwarding dsr | is not one of [nat, source-nat, direct]"
+                "192.0.2.50:80 192.0.2.21 --forwarding dsr | is not one of [nat, source-nat, direct, tunnel]"
             })
     void invalidArgumentsFailBeforeAnyRequest(String arguments, String message) {
         try (var node = new FakeNode()) {

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.Tunnel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,9 @@ public final class PoolFields {
             new ObjectField<>("follow,port", "followed pool", Pool::follow, Pool::withFollow);
     public static final ObjectField<Pool, Forwarding> FORWARDING =
             new ObjectField<>("forwarding", "forwarding mode", Pool::forwarding, Pool::withForwarding);
+
+    public static final ObjectField<Pool, Tunnel> TUNNEL =
+            new ObjectField<>("tunnel", "tunnel", Pool::tunnel, Pool::withTunnel);
     public static final ObjectField<Pool, OnFailure> ON_FAILURE =
             new ObjectField<>("on_failure", "on-failure", Pool::onFailure, Pool::withOnFailure);
     public static final ObjectField<Pool, Duration> TCP_IDLE_TIMEOUT = new ObjectField<>(
@@ -48,6 +52,7 @@ public final class PoolFields {
             MIN_ELIGIBLE,
             FOLLOW,
             FORWARDING,
+            TUNNEL,
             ON_FAILURE,
             TCP_IDLE_TIMEOUT,
             UDP_IDLE_TIMEOUT,

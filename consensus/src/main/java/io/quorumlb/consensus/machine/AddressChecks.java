@@ -10,7 +10,6 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
-import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import java.util.Map;
@@ -184,11 +183,15 @@ public final class AddressChecks {
                 .or(() -> model.members().values().stream()
                         .filter(member -> !member.retired()
                                 && member.key().address().equals(address)
-                                && model.forwardingOf(member.poolId()) == Forwarding.DIRECT)
+                                && model.forwardingOf(member.poolId()).returnsDirectly())
                         .findFirst()
                         .map(member ->
-                                "%s is also %s, and a node cannot be a member of a direct pool: delete the member first, or use forwarding source_nat"
-                                        .formatted(address, describe(model, member))));
+                                "%s is also %s, and a node cannot be a member of a %s pool: delete the member first, or use forwarding source_nat"
+                                        .formatted(
+                                                address,
+                                                describe(model, member),
+                                                model.forwardingOf(member.poolId())
+                                                        .label())));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpFamily;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,8 @@ final class AddressFamilyChecks {
         touched.listeners
                 .keySet()
                 .forEach(id -> next.listeners().find(id).ifPresent(listener -> pools.addAll(reached(listener))));
+        // A tunnel carries both families to its IPv4 members.
+        pools.removeIf(pool -> next.forwardingOf(pool) == Forwarding.TUNNEL);
         next.members().values().stream()
                 .filter(member -> !member.retired() && pools.contains(member.poolId()))
                 .forEach(member -> members.computeIfAbsent(member.poolId(), _ -> new TreeMap<>())

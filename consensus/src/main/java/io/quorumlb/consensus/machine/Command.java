@@ -14,6 +14,7 @@ import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.consensus.model.Overflow;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.model.PrefixList;
@@ -187,9 +188,19 @@ public sealed interface Command {
      *
      * @param service the new state; empty to keep the current one
      * @param description the new description; empty to keep the current one
+     * @param overflow the new overflow settings; empty to keep the current ones
      */
-    record SetLoadBalancer(String name, Optional<LoadBalancer.State> service, Optional<String> description)
-            implements Edit {}
+    record SetLoadBalancer(
+            String name,
+            Optional<LoadBalancer.State> service,
+            Optional<String> description,
+            Optional<Overflow> overflow)
+            implements Edit {
+        /** Creates an update that keeps the overflow settings. */
+        public SetLoadBalancer(String name, Optional<LoadBalancer.State> service, Optional<String> description) {
+            this(name, service, description, Optional.empty());
+        }
+    }
 
     /** Removes a load balancer that has no listeners. */
     record DeleteLoadBalancer(String name) implements Edit {}

@@ -10,7 +10,9 @@ import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.consensus.model.Overflow;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import java.util.List;
 import java.util.Optional;
@@ -139,6 +141,12 @@ final class Confinement {
                     "cannot give %s the labels {%s}: add those of the selector"
                             .formatted(path, object.meta().labels()));
         }
+        if (opensTunnel(object, before)) {
+            return forbid(
+                    path.toString(),
+                    "cannot change the tunnel or overflow of %s, which other networks trust by the nodes' addresses: ask an operator"
+                            .formatted(path));
+        }
         if (object instanceof Member member
                 && !member.staticMac().equals(before.members().find(member.id()).flatMap(Member::staticMac))) {
             return forbid(
@@ -241,5 +249,25 @@ final class Confinement {
 
     private static <T> Optional<Rejected> first(Stream<T> items, Function<T, Optional<Rejected>> check) {
         return items.map(check).flatMap(Optional::stream).findFirst();
+    }
+
+    private static boolean opensTunnel(ConfigObject object, Model before) {
+        return switch (object) {
+            case Pool pool ->
+                pool.forwarding() == Forwarding.TUNNEL
+                        && before.pools()
+                                .find(pool.id())
+                                .filter(old -> old.forwarding() == Forwarding.TUNNEL
+                                        && old.tunnel().equals(pool.tunnel()))
+                                .isEmpty();
+            case LoadBalancer loadBalancer ->
+                !loadBalancer
+                        .overflow()
+                        .equals(before.loadBalancers()
+                                .find(loadBalancer.id())
+                                .map(LoadBalancer::overflow)
+                                .orElse(Overflow.NONE));
+            default -> false;
+        };
     }
 }

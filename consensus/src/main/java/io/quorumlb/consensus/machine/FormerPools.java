@@ -85,9 +85,10 @@ final class FormerPools {
     /** Claims the reply keys of a listener in a former pool. Returns false, and claims nothing, on a conflict. */
     private boolean tryClaim(Listener listener, int pool) {
         List<Member> members = model.presentMembersOf(pool);
-        if (members.stream()
-                .anyMatch(member ->
-                        member.key().address().family() != listener.vip().family())) {
+        if (model.forwardingOf(pool) != Forwarding.TUNNEL
+                && members.stream()
+                        .anyMatch(member -> member.key().address().family()
+                                != listener.vip().family())) {
             return false;
         }
         if (model.forwardingOf(pool) != Forwarding.NAT) {

@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.ProbeAddress;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Traffic;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,10 +77,12 @@ final class ForwardingChecks {
         return checkMonitor()
                 .or(() -> first(members, this::checkMember))
                 .or(() -> first(listeners, this::checkFallback))
+                .or(this::checkFormerTunnel)
                 .or(() -> switch (pool.forwarding()) {
                     case NAT -> checkRepliesReturn();
                     case SOURCE_NAT -> first(listeners, this::checkProtocol);
                     case DIRECT -> checkPortsUntranslated();
+                    case TUNNEL -> checkPortsUntranslated().or(this::checkProbeSources);
                 });
     }
 
@@ -88,12 +91,13 @@ final class ForwardingChecks {
     }
 
     private Optional<ValidationError> checkMonitor() {
-        return pool.monitor().address() == ProbeAddress.VIP && pool.forwarding() != Forwarding.DIRECT
+        return pool.monitor().address() == ProbeAddress.VIP
+                        && !pool.forwarding().returnsDirectly()
                 ? Optional.of(new ValidationError(
                         new ObjectRef(ObjectKind.POOL, pool.name()),
                         Rejections.invalid(
                                 "pool.monitor.address",
-                                "pool '%s' cannot probe the VIP with forwarding %s, because only members of a direct pool have it: unset monitor.address"
+                                "pool '%s' cannot probe the VIP with forwarding %s, because only members of a direct or tunnel pool have it: unset monitor.address"
                                         .formatted(
                                                 pool.name(), pool.forwarding().label()))))
                 : Optional.empty();
@@ -101,6 +105,12 @@ final class ForwardingChecks {
 
     private Optional<ValidationError> checkMember(Member member) {
         IpAddress address = member.key().address();
+        if (pool.forwarding() == Forwarding.TUNNEL && address.family() != IpFamily.IPV4) {
+            return blame(member)
+                    .reject(
+                            "member '%s' has the IPv6 address %s, but tunnels run over IPv4: give its IPv4 address, which serves IPv6 VIPs too"
+                                    .formatted(path(member), address));
+        }
         // A member of a deleted segment is reported elsewhere.
         return next.segments()
                 .find(member.segmentId())
@@ -121,11 +131,15 @@ final class ForwardingChecks {
                         .reject("address %s of member '%s' is also %s: each needs its own address"
                                 .formatted(address, path(member), AddressChecks.describeSource(segment, node))));
         return source.or(() -> AddressChecks.nodeAt(transaction.before(), address)
-                .filter(_ -> pool.forwarding() == Forwarding.DIRECT)
+                .filter(_ -> pool.forwarding().returnsDirectly())
                 .flatMap(node -> blame(member)
                         .reject(
-                                "member '%s' (%s) is node %s, but a member of a direct pool needs the VIP as a local address and a node must not have it: use forwarding source_nat"
-                                        .formatted(path(member), address, node))));
+                                "member '%s' (%s) is node %s, but a member of a %s pool needs the VIP as a local address and a node must not have it: use forwarding source_nat"
+                                        .formatted(
+                                                path(member),
+                                                address,
+                                                node,
+                                                pool.forwarding().label()))));
     }
 
     private Optional<ValidationError> checkRouted(Member member, Segment segment) {
@@ -142,10 +156,10 @@ final class ForwardingChecks {
         if (!address.routable()) {
             return blame(member).reject(outside + " and not routable: give a unicast address");
         }
-        if (pool.forwarding() != Forwarding.SOURCE_NAT) {
+        if (!sendsFromGateway()) {
             return blame(member)
                     .reject(
-                            "%s, but with forwarding %s member '%s' must be on the segment's link: only source_nat reaches members behind a router"
+                            "%s, but with forwarding %s member '%s' must be on the segment's link: only source_nat and tunnel reach members behind a router"
                                     .formatted(outside, pool.forwarding().label(), path(member)));
         }
         if (segment.router(address.family()).isEmpty()) {
@@ -166,7 +180,7 @@ final class ForwardingChecks {
 
     private Optional<ValidationError> checkSourceExists(Member member, Segment segment) {
         IpAddress address = member.key().address();
-        if (pool.forwarding() != Forwarding.SOURCE_NAT && !pool.probesVips()) {
+        if (!sendsFromGateway() && !pool.probesVips()) {
             return Optional.empty();
         }
         return segment.network(address.family())
@@ -177,23 +191,70 @@ final class ForwardingChecks {
                                 "with forwarding %s, %s to member '%s' come from a gateway address, but segment '%s' has none in %s: give each node one"
                                         .formatted(
                                                 pool.forwarding().label(),
-                                                pool.probesVips() ? "probes" : "connections",
+                                                sendsFromGateway() ? "connections" : "probes",
                                                 path(member),
                                                 segment.name(),
                                                 network.prefix())));
     }
 
+    /** Only a tunnel carries both address families. {@link AddressFamilyChecks} does not see a change of the mode. */
+    private Optional<ValidationError> checkFormerTunnel() {
+        boolean mixed = transaction.before().model().forwardingOf(pool.id()) == Forwarding.TUNNEL
+                && pool.forwarding() != Forwarding.TUNNEL
+                && Stream.concat(
+                                        members.stream()
+                                                .map(member -> member.key().address()),
+                                        listeners.stream().map(Listener::vip))
+                                .map(IpAddress::family)
+                                .distinct()
+                                .count()
+                        > 1;
+        return mixed
+                ? new Blame()
+                        .reject(
+                                "pool '%s' has members or VIPs of both address families, which forwarding %s cannot serve: move its IPv6 listeners to another pool first"
+                                        .formatted(
+                                                pool.name(), pool.forwarding().label()))
+                : Optional.empty();
+    }
+
+    private boolean sendsFromGateway() {
+        return pool.forwarding() == Forwarding.SOURCE_NAT || pool.forwarding() == Forwarding.TUNNEL;
+    }
+
+    /** A probe inside the tunnel comes from a gateway address of the VIP's family. */
+    private Optional<ValidationError> checkProbeSources() {
+        List<Segment> ipv4Only = firstBy(Member::segmentId).keySet().stream()
+                .flatMap(id -> next.segments().find(id).stream())
+                .filter(segment -> segment.network(IpFamily.IPV6)
+                        .filter(network -> !network.gateways().isEmpty())
+                        .isEmpty())
+                .toList();
+        return listeners.stream()
+                .filter(listener -> pool.probesVips() && listener.vip().family() == IpFamily.IPV6)
+                .findFirst()
+                .flatMap(listener -> first(
+                        ipv4Only,
+                        segment -> new Blame()
+                                .orListener(listener, "listener.vip")
+                                .orSegment(segment, "segment.gateways")
+                                .reject(
+                                        "pool '%s' probes VIP %s from an IPv6 gateway address, but segment '%s' has none: give each node one, or set monitor.address to member"
+                                                .formatted(pool.name(), listener.vip(), segment.name()))));
+    }
+
     private Optional<ValidationError> checkFallback(Listener listener) {
         Optional<Pool> own = next.pools().find(listener.poolId());
         return next.fallbackOf(listener)
-                .filter(fallback ->
-                        own.isPresent() && fallback.forwarding() != own.get().forwarding())
+                .filter(fallback -> own.isPresent()
+                        && fallback.forwarding() != Forwarding.TUNNEL
+                        && fallback.forwarding() != own.get().forwarding())
                 .flatMap(fallback -> new Blame()
                         .orListener(listener, "listener.fallback_pool")
                         .orPool(fallback)
                         .orPool(own.orElseThrow())
                         .reject(
-                                "listener '%s' has pool '%s' with forwarding %s and fallback pool '%s' with %s, but both need the same mode: change them in one manifest, or choose another when_empty policy"
+                                "listener '%s' has pool '%s' with forwarding %s and fallback pool '%s' with %s, but both need the same mode unless the fallback is a tunnel: change them in one manifest, or choose another when_empty policy"
                                         .formatted(
                                                 listener.name(),
                                                 own.orElseThrow().name(),
@@ -240,13 +301,20 @@ final class ForwardingChecks {
             }
             int port = ports.first();
             if (memberPort.isPresent()) {
+                // The member port of a listener that merely overflows here applies to its own pool.
                 return memberPort.getAsInt() == port
+                                || !next.forwardingOf(listener.poolId()).returnsDirectly()
                         ? Optional.empty()
                         : new Blame()
                                 .orListener(listener, "listener.member_port")
                                 .reject(
-                                        "listener '%s' has port %d and member port %d, but pool '%s' has forwarding direct, which cannot change ports: use the same port, or forwarding source_nat"
-                                                .formatted(listener.name(), port, memberPort.getAsInt(), pool.name()));
+                                        "listener '%s' has port %d and member port %d, but pool '%s' has forwarding %s, which cannot change ports: use the same port, or forwarding source_nat"
+                                                .formatted(
+                                                        listener.name(),
+                                                        port,
+                                                        memberPort.getAsInt(),
+                                                        pool.name(),
+                                                        pool.forwarding().label()));
             }
             return byPort.values().stream()
                     .filter(member -> member.key().port() != port)
@@ -254,13 +322,14 @@ final class ForwardingChecks {
                     .flatMap(member -> blame(member)
                             .orListener(listener, "listener.port")
                             .reject(
-                                    ("listener '%s' has port %d and member '%s' has port %d, but forwarding direct cannot change ports:"
+                                    ("listener '%s' has port %d and member '%s' has port %d, but forwarding %s cannot change ports:"
                                                     + " use forwarding source_nat, or let the members listen on port %d and set it as their port or as the listener's member_port")
                                             .formatted(
                                                     listener.name(),
                                                     port,
                                                     path(member),
                                                     member.key().port(),
+                                                    pool.forwarding().label(),
                                                     port)));
         });
     }

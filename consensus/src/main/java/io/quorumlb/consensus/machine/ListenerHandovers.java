@@ -49,11 +49,14 @@ final class ListenerHandovers {
         ListenerWay from = way(before, old);
         ListenerWay to = way(after, listener);
         Forwarding mode = after.model().forwardingOf(to.pool());
-        if (before.model().forwardingOf(from.pool()) != mode || !after.usesConnectionTable(to.pool())) {
+        if ((before.model().forwardingOf(from.pool()) != mode && !spansModes(before, after, from.pool(), mode))
+                || overflowsUntracked(before, old, from)
+                || overflowsUntracked(after, listener, to)
+                || !after.usesConnectionTable(to.pool())) {
             return without;
         }
         Predicate<Integer> usable = pool -> after.model().pools().containsKey(pool)
-                && after.model().forwardingOf(pool) == mode
+                && (after.model().forwardingOf(pool) == mode || spansModes(before, after, pool, mode))
                 && before.usesConnectionTable(pool);
         // Source NAT tracks every connection, so it only needs the flows of the former pool.
         boolean changed = mode == Forwarding.SOURCE_NAT
@@ -138,6 +141,18 @@ final class ListenerHandovers {
         return from.failOpen() != to.failOpen()
                 && new ListenerWay(from.pool(), to.failOpen(), from.hash(), from.function()).equals(to)
                 && (neverServed || !accepts(listener, Protocol.TCP));
+    }
+
+    /** Returns true if a pool keeps its mode, and its connections can continue beside those of another mode. */
+    private static boolean spansModes(ClusterState before, ClusterState after, int pool, Forwarding other) {
+        Forwarding mode = before.model().forwardingOf(pool);
+        return mode == after.model().forwardingOf(pool) && mode.handsOverTo(other);
+    }
+
+    /** Source NAT knows all of its own connections, so those of a tunnel fallback need no handover. */
+    private static boolean overflowsUntracked(ClusterState state, Listener listener, ListenerWay way) {
+        return state.model().forwardingOf(listener.poolId()) == Forwarding.SOURCE_NAT
+                && state.model().forwardingOf(way.pool()) == Forwarding.TUNNEL;
     }
 
     /** A listener that rejects its clients bypasses the slots, so its connections need the previous way. */

@@ -40,6 +40,7 @@ final class LoadBalancerEdits {
                 set.name(),
                 loadBalancer -> loadBalancer
                         .withState(set.service().orElse(loadBalancer.state()))
+                        .withOverflow(set.overflow().orElse(loadBalancer.overflow()))
                         .withDescription(set.description().orElse(loadBalancer.description())));
     }
 
@@ -61,6 +62,10 @@ final class LoadBalancerEdits {
 
     /** Returns the first conflict among the touched load balancers and the listeners on their VIPs. */
     static Optional<ValidationError> validate(ConfigTransaction transaction, Model next) {
+        Optional<ValidationError> foreign = checkForeignVips(transaction, next);
+        if (foreign.isPresent()) {
+            return foreign;
+        }
         ConfigTransaction.Touched touched = transaction.touched();
         if (touched.loadBalancers.isEmpty() && touched.listeners.isEmpty()) {
             return Optional.empty();
@@ -84,6 +89,22 @@ final class LoadBalancerEdits {
                 .firstError(touched.loadBalancers, next.loadBalancers(), loadBalancer -> check(next, loadBalancer))
                 .or(() -> transaction.firstError(
                         touched.listeners, next.listeners(), listener -> checkListener(owners, next, listener)));
+    }
+
+    /** A node answers ARP for every VIP inside a segment, which would take it from the other cluster. */
+    private static Optional<ValidationError> checkForeignVips(ConfigTransaction transaction, Model next) {
+        return next.loadBalancers().changedSince(transaction.before().model().loadBalancers()).stream()
+                .flatMap(id -> next.loadBalancers().find(id).stream())
+                .filter(loadBalancer -> loadBalancer.overflow().only())
+                .flatMap(loadBalancer -> loadBalancer.vips().stream()
+                        .flatMap(vip -> next.segmentOf(vip).stream()
+                                .map(segment -> new ValidationError(
+                                        new ObjectRef(ObjectKind.LOAD_BALANCER, loadBalancer.name()),
+                                        Rejections.invalid(
+                                                "load_balancer.overflow.only",
+                                                "VIP %s is inside segment '%s', so this cluster would answer ARP/ND for it: the VIP of another cluster must be outside every segment"
+                                                        .formatted(vip, segment.name()))))))
+                .findFirst();
     }
 
     private static Optional<ValidationError> toError(

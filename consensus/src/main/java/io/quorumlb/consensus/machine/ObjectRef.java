@@ -27,7 +27,7 @@ record ObjectRef(ObjectKind kind, String name) {
             case Command.SetWhenEmpty(String name, var _) -> listener(name);
             case Command.DeleteListener(String name) -> listener(name);
             case Command.CreateLoadBalancer(var loadBalancer) -> loadBalancer(loadBalancer.name());
-            case Command.SetLoadBalancer(String name, var _, var _) -> loadBalancer(name);
+            case Command.SetLoadBalancer(String name, var _, var _, var _) -> loadBalancer(name);
             case Command.DeleteLoadBalancer(String name) -> loadBalancer(name);
             case Command.CreatePrefixList(var list) -> new ObjectRef(ObjectKind.PREFIX_LIST, list.name());
             case Command.UpdatePrefixList update -> new ObjectRef(ObjectKind.PREFIX_LIST, update.name());

@@ -128,6 +128,10 @@ final class ObjectEdits<T> {
                         loadBalancer -> loadBalancer.withState(after.state()).withDescription(after.description()),
                         new Command.SetLoadBalancer(name, Optional.of(after.state()), Optional.of(after.description())))
                 .edit(
+                        loadBalancer -> loadBalancer.withOverflow(after.overflow()),
+                        new Command.SetLoadBalancer(
+                                name, Optional.empty(), Optional.empty(), Optional.of(after.overflow())))
+                .edit(
                         loadBalancer -> loadBalancer.withMeta(after.meta()),
                         labels(ObjectKind.LOAD_BALANCER, name, after.meta()))
                 .verifyReached(after);

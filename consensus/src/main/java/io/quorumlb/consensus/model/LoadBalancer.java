@@ -15,11 +15,18 @@ import java.util.stream.Collectors;
  * @param vips one address, or one of each address family
  * @param state whether the nodes announce the VIPs
  * @param description free text, 0..{@value #DESCRIPTION_MAX} printable characters
+ * @param overflow the other clusters that may send traffic for the VIPs
  * @param meta labels and the revision of the last change
  */
 @RecordBuilder
 public record LoadBalancer(
-        int id, String name, SortedSet<IpAddress> vips, State state, String description, ObjectMeta meta)
+        int id,
+        String name,
+        SortedSet<IpAddress> vips,
+        State state,
+        String description,
+        Overflow overflow,
+        ObjectMeta meta)
         implements ConfigObject, LoadBalancerBuilder.With {
     /** Maximum description length in characters. */
     public static final int DESCRIPTION_MAX = 255;
@@ -43,6 +50,17 @@ public record LoadBalancer(
                             .formatted(name, vips));
         }
         requireDescription(description);
+    }
+
+    /** Creates a load balancer that accepts no overflow. */
+    public LoadBalancer(
+            int id, String name, SortedSet<IpAddress> vips, State state, String description, ObjectMeta meta) {
+        this(id, name, vips, state, description, Overflow.NONE, meta);
+    }
+
+    /** Returns true if the nodes accept tunnelled traffic for the VIPs. Disabling the load balancer ends that. */
+    public boolean acceptsOverflow() {
+        return state == State.ENABLED && !overflow.senders().isEmpty();
     }
 
     /**

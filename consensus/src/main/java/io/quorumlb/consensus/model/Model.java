@@ -405,6 +405,16 @@ public final class Model {
         return index.disabledVips.get();
     }
 
+    /** Returns the VIPs of other clusters, whose traffic arrives only as {@link Overflow}. */
+    public SortedSet<IpAddress> foreignVips() {
+        return index.foreignVips.get();
+    }
+
+    /** Returns true if clients reach a VIP through a BGP route of this cluster. */
+    public boolean needsRoute(IpAddress vip) {
+        return !ownedVips().containsKey(vip) && !foreignVips().contains(vip);
+    }
+
     /**
      * Returns the named object. Retired members are not found.
      *

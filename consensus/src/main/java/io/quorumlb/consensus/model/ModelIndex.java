@@ -10,6 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +30,7 @@ final class ModelIndex {
     final Lazy<SortedMap<String, List<Pool>>> linkedPoolsBySource;
     final Lazy<SortedSet<IpAddress>> loadBalancerVips;
     final Lazy<SortedSet<IpAddress>> disabledVips;
+    final Lazy<SortedSet<IpAddress>> foreignVips;
     final Lazy<SegmentIndex> segmentsByPrefix;
     final Lazy<SortedMap<IpAddress, Segment>> ownedVips;
 
@@ -44,7 +46,8 @@ final class ModelIndex {
         listenersByLoadBalancer = grouped(listeners, Listener::loadBalancer);
         linkedPoolsBySource = grouped(pools, pool -> pool.follow().map(FollowedPool::name));
         loadBalancerVips = new Lazy<>(() -> vips(loadBalancers));
-        disabledVips = new Lazy<>(() -> disabledVips(loadBalancers));
+        disabledVips = new Lazy<>(() -> vipsOf(loadBalancers, it -> it.state() == LoadBalancer.State.DISABLED));
+        foreignVips = new Lazy<>(() -> vipsOf(loadBalancers, it -> it.overflow().only()));
         segmentsByPrefix = new Lazy<>(() -> new SegmentIndex(segments));
         ownedVips = new Lazy<>(this::findOwnedVips);
     }
@@ -90,11 +93,9 @@ final class ModelIndex {
         return vips;
     }
 
-    private static SortedSet<IpAddress> disabledVips(IdMap<LoadBalancer> loadBalancers) {
+    private static SortedSet<IpAddress> vipsOf(IdMap<LoadBalancer> loadBalancers, Predicate<LoadBalancer> selected) {
         SortedSet<IpAddress> vips = new TreeSet<>();
-        loadBalancers.values().stream()
-                .filter(loadBalancer -> loadBalancer.state() == LoadBalancer.State.DISABLED)
-                .forEach(loadBalancer -> vips.addAll(loadBalancer.vips()));
+        loadBalancers.values().stream().filter(selected).forEach(loadBalancer -> vips.addAll(loadBalancer.vips()));
         return Collections.unmodifiableSortedSet(vips);
     }
 }

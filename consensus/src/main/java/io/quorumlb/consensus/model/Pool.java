@@ -5,6 +5,7 @@ import io.quorumlb.consensus.monitor.ProbeAddress;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.Tunnel;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import java.util.Optional;
  * @param follow the source of a linked pool's members; empty if the pool has its own
  * @param upgrade a requested algorithm or slot count that is not in use yet
  * @param forwarding the forwarding mode
+ * @param tunnel the tunnel that the pool uses in that mode
  * @param onFailure the effect of a failed health check on established connections
  * @param tcpIdleTimeout the minimum time for which a silent TCP connection keeps its member; see {@link PoolTimeout}
  * @param udpIdleTimeout the same for a UDP flow
@@ -45,6 +47,7 @@ public record Pool(
         Optional<FollowedPool> follow,
         Optional<PoolUpgrade> upgrade,
         Forwarding forwarding,
+        Tunnel tunnel,
         OnFailure onFailure,
         Duration tcpIdleTimeout,
         Duration udpIdleTimeout,
@@ -82,6 +85,7 @@ public record Pool(
                 Optional.empty(),
                 Optional.empty(),
                 Forwarding.NAT,
+                Tunnel.DEFAULT,
                 OnFailure.RESET,
                 PoolTimeout.TCP_IDLE_DEFAULT,
                 PoolTimeout.UDP_IDLE_DEFAULT,
@@ -97,9 +101,9 @@ public record Pool(
                 .build();
     }
 
-    /** Returns true if probes go to the pool's VIPs at each member's MAC address instead of the member's address. */
+    /** Returns true if probes go to the pool's VIPs on each member instead of the member's address. */
     public boolean probesVips() {
-        return forwarding == Forwarding.DIRECT && monitor.address() != ProbeAddress.MEMBER && monitor.sendsProbes();
+        return forwarding.returnsDirectly() && monitor.address() != ProbeAddress.MEMBER && monitor.sendsProbes();
     }
 
     /** Returns true if this pool is linked to the named pool. */

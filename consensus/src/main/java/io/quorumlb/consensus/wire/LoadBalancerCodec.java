@@ -3,6 +3,7 @@ package io.quorumlb.consensus.wire;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.LoadBalancer.State;
+import io.quorumlb.consensus.model.Overflow;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.proto.v1.LoadBalancerState;
@@ -24,6 +25,9 @@ public final class LoadBalancerCodec {
                 .setDescription(loadBalancer.description())
                 .putAllLabels(loadBalancer.meta().labels().values())
                 .setRevision(loadBalancer.meta().revision());
+        if (!loadBalancer.overflow().equals(Overflow.NONE)) {
+            message.setOverflow(TunnelCodec.toWire(loadBalancer.overflow()));
+        }
         for (IpAddress vip : loadBalancer.vips()) {
             switch (vip.family()) {
                 case IPV4 -> message.setVip(vip.toString());
@@ -44,6 +48,7 @@ public final class LoadBalancerCodec {
                 vips,
                 state("load_balancer.state", message.getState()).orElse(State.ENABLED),
                 message.getDescription(),
+                TunnelCodec.fromWire(message.getOverflow()),
                 ModelCodec.meta("load_balancer", message.getLabelsMap(), message.getRevision()));
     }
 
@@ -70,6 +75,7 @@ public final class LoadBalancerCodec {
         var message = SetLoadBalancer.newBuilder().setName(set.name());
         set.service().ifPresent(service -> message.setState(WireEnums.LOAD_BALANCER_STATE.toWire(service)));
         set.description().ifPresent(message::setDescription);
+        set.overflow().map(TunnelCodec::toWire).ifPresent(message::setOverflow);
         return message.build();
     }
 
@@ -77,6 +83,7 @@ public final class LoadBalancerCodec {
         return new Command.SetLoadBalancer(
                 message.getName(),
                 state("set_load_balancer.state", message.getState()),
-                message.hasDescription() ? Optional.of(message.getDescription()) : Optional.empty());
+                message.hasDescription() ? Optional.of(message.getDescription()) : Optional.empty(),
+                message.hasOverflow() ? Optional.of(TunnelCodec.fromWire(message.getOverflow())) : Optional.empty());
     }
 }

@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.model.PoolTimeout;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.wire.FieldBindings.Binding;
+import io.quorumlb.net.Tunnel;
 import io.quorumlb.proto.v1.PoolOrBuilder;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +46,14 @@ public final class PoolCodec {
                             PoolFields.FORWARDING,
                             message -> WireEnums.FORWARDING.fromWire("pool.forwarding", message.getForwarding()),
                             (message, mode) -> message.setForwarding(WireEnums.FORWARDING.toWire(mode))),
+                    new Binding<>(
+                            PoolFields.TUNNEL,
+                            message -> TunnelCodec.fromWire(message.getTunnel()),
+                            (message, tunnel) -> {
+                                if (!tunnel.equals(Tunnel.DEFAULT)) {
+                                    message.setTunnel(TunnelCodec.toWire(tunnel));
+                                }
+                            }),
                     new Binding<>(
                             PoolFields.ON_FAILURE,
                             message -> WireEnums.ON_FAILURE.fromWire("pool.on_failure", message.getOnFailure()),

@@ -73,7 +73,7 @@ public final class WireEnums {
             Forwarding.class,
             io.quorumlb.proto.v1.Forwarding.class,
             Forwarding.NAT,
-            "FORWARDING_NAT, FORWARDING_SOURCE_NAT or FORWARDING_DIRECT");
+            "FORWARDING_NAT, FORWARDING_SOURCE_NAT, FORWARDING_DIRECT or FORWARDING_TUNNEL");
 
     /** The wire mapping of {@link OnFailure}. */
     public static final WireEnum<OnFailure, io.quorumlb.proto.v1.OnFailure> ON_FAILURE = WireEnum.withOmitted(

@@ -70,7 +70,8 @@ class ForwardingRulesTest {
     @Test
     void routedMemberNeedsSourceNatAndARouter() {
         net.commit(createPool("a", SOURCE_NAT), createPool("n", NAT), createPool("d", DIRECT));
-        net.assertRejected(member("n", "far", "198.51.100.21", 80), "member.address", "only source_nat reaches");
+        net.assertRejected(
+                member("n", "far", "198.51.100.21", 80), "member.address", "only source_nat and tunnel reach");
         net.assertRejected(member("d", "far", "198.51.100.21", 80), "member.address", "forwarding direct");
         net.assertRejected(member("a", "far", "127.0.0.1", 80), "member.address", "not routable");
 

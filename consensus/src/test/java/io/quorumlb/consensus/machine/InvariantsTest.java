@@ -95,7 +95,7 @@ class InvariantsTest {
                 IpAddress address = member.key().address();
                 assertTrue(
                         segment.contains(address)
-                                || (mode == Forwarding.SOURCE_NAT
+                                || ((mode == Forwarding.SOURCE_NAT || mode == Forwarding.TUNNEL)
                                         && segment.router(address.family()).isPresent()),
                         "an unreachable member");
                 assertTrue(mode != Forwarding.NAT || keys.add(member.key()), "an address and port in two NAT pools");
@@ -120,6 +120,7 @@ class InvariantsTest {
                                                         .map(member ->
                                                                 member.key().address()),
                                                 model.listenersReaching(pool).stream()
+                                                        .filter(_ -> model.forwardingOf(pool) != Forwarding.TUNNEL)
                                                         .map(Listener::vip))
                                         .map(IpAddress::family)
                                         .distinct()
@@ -160,15 +161,17 @@ class InvariantsTest {
         assertEquals(segment, Optional.ofNullable(model.ownedVips().get(listener.vip())));
         assertTrue(segment.isEmpty() || state.featureLevel() >= 2, "an owned VIP below feature level 2");
         List<Member> members = new ArrayList<>(model.presentMembersOf(listener.poolId()));
-        model.fallbackOf(listener).ifPresent(fallback -> {
-            assertEquals(mode, fallback.forwarding());
-            members.addAll(model.presentMembersOf(fallback.id()));
-        });
+        model.fallbackOf(listener)
+                .filter(fallback -> fallback.forwarding() != Forwarding.TUNNEL)
+                .ifPresent(fallback -> {
+                    assertEquals(mode, fallback.forwarding());
+                    members.addAll(model.presentMembersOf(fallback.id()));
+                });
         Traffic traffic = listener.traffic();
         boolean possible = switch (mode) {
             case NAT -> segment.stream().noneMatch(own -> members.stream().anyMatch(it -> it.segmentId() == own.id()));
             case SOURCE_NAT -> traffic.transport().isPresent();
-            case DIRECT ->
+            case DIRECT, TUNNEL ->
                 members.stream()
                         .allMatch(it -> traffic.repliesFrom(it.key().port()).equals(traffic.ports()));
         };

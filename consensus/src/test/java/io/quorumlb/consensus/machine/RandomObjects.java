@@ -12,6 +12,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.OnFailure;
+import io.quorumlb.consensus.model.Overflow;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.model.PoolGuards.Flapping;
@@ -30,12 +31,15 @@ import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.net.Tunnel;
+import io.quorumlb.net.TunnelType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,6 +150,13 @@ final class RandomObjects {
                                 probed)))
                 .with()
                 .forwarding(forwarding)
+                .tunnel(
+                        forwarding.returnsDirectly()
+                                ? new Tunnel(
+                                        forwarding == Forwarding.TUNNEL ? TunnelType.VXLAN : TunnelType.GRE,
+                                        1 + (int) (interval.toMillis() % 997),
+                                        forwarding == Forwarding.TUNNEL ? 1400 : 9000)
+                                : Tunnel.DEFAULT)
                 .onFailure(forwarding == Forwarding.DIRECT ? OnFailure.DRAIN : OnFailure.RESET)
                 .tcpIdleTimeout(
                         forwarding == Forwarding.NAT
@@ -262,6 +273,13 @@ final class RandomObjects {
         };
     }
 
+    private static Overflow overflow(boolean only) {
+        return new Overflow(
+                new TreeSet<>(List.of(InterfacePrefix.parse(only ? "198.51.100.0/24" : "203.0.113.7/32"))),
+                only ? TunnelType.GRE : TunnelType.VXLAN,
+                only);
+    }
+
     LoadBalancer loadBalancer() {
         var vips = new TreeSet<IpAddress>();
         vips.add(IpAddress.parse("192.0.2." + labelling.nextInt(1, 4)));
@@ -274,6 +292,9 @@ final class RandomObjects {
                 vips,
                 labelling.nextBoolean() ? State.ENABLED : State.DISABLED,
                 "words " + labelling.nextInt(3),
+                vips.contains(IpAddress.parse("2001:db8::3"))
+                        ? overflow(vips.contains(IpAddress.parse("192.0.2.1")))
+                        : Overflow.NONE,
                 meta());
     }
 

@@ -325,6 +325,26 @@ public sealed interface Action {
         }
     }
 
+    /**
+     * Sets a register's bit if the frame is longer than a limit, and clears it otherwise.
+     *
+     * @param bytes the limit with the Ethernet header, 0..65535
+     */
+    record CheckLarger(int bytes, Field register, int bit) implements Action {
+        /** Checks the ranges. */
+        public CheckLarger {
+            if (bytes < 0 || bytes > 0xffff || bit < 0 || bit >= register.bits()) {
+                throw new IllegalArgumentException(
+                        "check_pkt_larger: length %d or bit %d is out of range".formatted(bytes, bit));
+            }
+        }
+
+        @Override
+        public String toString() {
+            return "check_pkt_larger(%d)->%s[%d]".formatted(bytes, register.ovsName(), bit);
+        }
+    }
+
     /** Decrements the IP TTL and drops the packet if it expires. The flow must match ip. */
     record DecTtl() implements Action {
         @Override

@@ -58,6 +58,11 @@ public sealed interface ConntrackZones {
                 .toList();
     }
 
+    /** Returns the zone of the health checks that pass through a tunnel. */
+    default int probes() {
+        return table(DatapathType.SYSTEM).getFirst() - 1;
+    }
+
     /** Returns the zones whose entries must last for the pools' idle timeouts. */
     default List<Integer> connections(DatapathType datapath) {
         return Stream.concat(table(datapath).stream(), Stream.of(established(), memberSide(), clientSide()))
@@ -69,7 +74,7 @@ public sealed interface ConntrackZones {
         List<Integer> used = table(DatapathType.NETDEV);
         return IntStream.range(admitted() - 2 * SHARDS, admitted())
                 .boxed()
-                .filter(zone -> !used.contains(zone))
+                .filter(zone -> !used.contains(zone) && zone != probes())
                 .toList();
     }
 

@@ -68,6 +68,12 @@ public enum Field {
     CT_MARK("ct_mark", OxmClass.NXM_1, 107, 32, Format.HEX),
     /** The conntrack label of the packet's connection. */
     CT_LABEL("ct_label", OxmClass.NXM_1, 108, 128, Format.HEX),
+    /** The VXLAN network identifier or GRE key. */
+    TUN_ID("tun_id", OxmClass.OPENFLOW_BASIC, 38, 64, Format.HEX),
+    /** The outer source address of a packet from a tunnel. */
+    TUN_SRC("tun_src", OxmClass.NXM_1, 31, 32, Format.IPV4),
+    /** The outer destination address; zero unless the packet comes from a tunnel or goes to one. */
+    TUN_DST("tun_dst", OxmClass.NXM_1, 32, 32, Format.IPV4),
     /** The kernel's packet mark. */
     PKT_MARK("pkt_mark", OxmClass.NXM_1, 33, 32, Format.HEX),
     /** The datapath hash. Readable in a bucket of a group that selects by it; no flow may match it. */

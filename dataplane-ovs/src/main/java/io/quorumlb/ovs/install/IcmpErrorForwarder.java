@@ -19,6 +19,7 @@ import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.pipeline.TunnelFlows;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -133,14 +134,15 @@ final class IcmpErrorForwarder {
         OptionalInt id = PacketPath.predicted(intent, clientTuple(error)).listener();
         return intent.listeners().stream()
                 .filter(listener -> id.equals(OptionalInt.of(listener.id())))
-                .filter(listener -> intent.forwardingOf(listener) != Forwarding.SOURCE_NAT)
+                .filter(listener ->
+                        intent.forwardingOf(listener) != Forwarding.SOURCE_NAT || intent.returnsDirectly(listener))
                 .findFirst();
     }
 
     private static Stream<OutgoingFrame> toMembers(IcmpError error, Collection<Integer> members, SwitchIntent intent) {
         return listener(intent, error).stream()
                 .flatMap(listener -> intent.pools().stream()
-                        .filter(pool -> listener.reaches(pool.id()))
+                        .filter(pool -> listener.reaches(pool.id()) && pool.forwarding() != Forwarding.SOURCE_NAT)
                         .flatMap(pool -> pool.members().stream()
                                 .filter(member -> members.contains(member.id()))
                                 .flatMap(member -> frameForMember(intent, listener, pool, member, error).stream())));
@@ -152,14 +154,17 @@ final class IcmpErrorForwarder {
         if (segment == null) {
             return Optional.empty();
         }
-        // The member of a direct pool sent the quoted packet from the VIP.
-        boolean direct = pool.forwarding() == Forwarding.DIRECT;
+        // The member of a direct or tunnel pool sent the quoted packet from the VIP.
+        boolean direct = pool.forwarding().returnsDirectly();
         IpAddress sender = direct ? error.sender() : member.address();
         int senderPort = direct ? error.senderPort() : memberPort(listener, member, error);
         return member.mac()
                 .flatMap(mac -> error.toSender(segment.port().mac(), mac, sender, senderPort))
                 .map(frame -> new OutgoingFrame(
-                        frame, List.of(new Action.Output(segment.port().number()))));
+                        frame,
+                        pool.forwarding() == Forwarding.TUNNEL
+                                ? TunnelFlows.send(listener.id(), member.id())
+                                : List.of(new Action.Output(segment.port().number()))));
     }
 
     /** Returns the port that the member serves the listener on. */

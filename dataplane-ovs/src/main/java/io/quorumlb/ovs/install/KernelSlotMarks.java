@@ -7,6 +7,7 @@ import io.quorumlb.linux.SlotMarkProbe;
 import io.quorumlb.linux.SlotMarkRule;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.SlotMark;
+import io.quorumlb.net.TunnelType;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
@@ -52,7 +53,7 @@ public final class KernelSlotMarks implements SlotMarks {
     private final Thread auditor =
             Thread.ofPlatform().daemon().name("slot-rule").unstarted(this::watch);
 
-    /** The names of the switch's ports, by number. */
+    /** The interfaces of the switch's ports, by number. */
     private final SortedMap<Integer, String> names = new TreeMap<>();
 
     /** The ports that need the rule, by number. */
@@ -85,7 +86,7 @@ public final class KernelSlotMarks implements SlotMarks {
     @Override
     public synchronized void onFlowDump(SwitchSnapshot snapshot) {
         names.clear();
-        snapshot.ports().forEach((name, port) -> names.put(port.number(), name));
+        snapshot.ports().forEach((name, port) -> names.put(port.number(), TunnelType.interfaceOf(name)));
         boolean changed = mark(names.keySet().stream()
                 .filter(port -> snapshot.own().get(SlotMarkFlows.unmarked(port)) != null)
                 .toList());

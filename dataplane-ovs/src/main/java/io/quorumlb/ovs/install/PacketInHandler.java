@@ -2,6 +2,7 @@ package io.quorumlb.ovs.install;
 
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.ConntrackZones;
+import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.openflow.PacketInResponse;
@@ -9,6 +10,8 @@ import io.quorumlb.ovs.packet.RejectResponder;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.ovs.pipeline.ErrorMemberFlows;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.Tunnels;
+import io.quorumlb.ovs.pipeline.VipProbes;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
@@ -35,6 +38,15 @@ final class PacketInHandler {
 
     /** Returns the requests to send to the switch in response to a packet-in. */
     List<? extends PacketInResponse> handle(IncomingFrame packet) {
+        List<? extends PacketInResponse> responses = respond(packet);
+        return packet.register(Field.TUN_DST) == 0
+                ? responses
+                : responses.stream()
+                        .map(response -> TunnelResponder.asOverflow(packet, response))
+                        .toList();
+    }
+
+    private List<? extends PacketInResponse> respond(IncomingFrame packet) {
         long cookie = packet.cookie();
         if (!owner.owns(cookie)) {
             return List.of();
@@ -94,10 +106,16 @@ final class PacketInHandler {
         if (Cookie.isKind(cookie, Cookie.Kind.PROBE_ERROR)) {
             return intent
                     .get()
-                    .flatMap(SwitchIntent::probes)
-                    .flatMap(probes -> IcmpErrorForwarder.toProber(packet.frame(), probes.port()))
+                    .flatMap(installed -> installed
+                            .probes()
+                            .map(VipProbes::port)
+                            .or(() -> installed.tunnels().map(Tunnels::host)))
+                    .flatMap(host -> IcmpErrorForwarder.toProber(packet.frame(), host))
                     .stream()
                     .toList();
+        }
+        if (Cookie.isKind(cookie, Cookie.Kind.TOO_BIG)) {
+            return TunnelResponder.tooBig(packet);
         }
         boolean emptyPool = Cookie.isKind(cookie, Cookie.Kind.REJECT);
         if (!emptyPool && !Cookie.isKind(cookie, Cookie.Kind.NAT_NEIGHBOUR)) {

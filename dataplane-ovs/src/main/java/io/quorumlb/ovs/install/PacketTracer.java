@@ -2,6 +2,7 @@ package io.quorumlb.ovs.install;
 
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.ovs.hash.SlotFormula;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.openflow.OpenFlowException;
@@ -30,6 +31,8 @@ public final class PacketTracer {
 
     /** Keeps the hash non-zero: the slot is its lowest bits, and 0 means "not computed yet". */
     private static final int HASHED = 1 << 30;
+
+    private static final Pattern TUNNEL = Pattern.compile("(?m)^ *set_field:([0-9.]{7,15})->tun_dst\\s*$");
 
     private static final int CONNTRACK_PASSES_MAX = 12;
 
@@ -61,7 +64,7 @@ public final class PacketTracer {
                             SourceNatFlows.TRACED,
                             flowSyntax(tuple, router, own));
             String output = trace(control, packet);
-            PacketPath traced = TraceReader.read(output);
+            PacketPath traced = read(control, output);
             Matcher group = GROUP.matcher(output);
             if (!group.find()) {
                 return traced;
@@ -73,7 +76,7 @@ public final class PacketTracer {
             }
             int slot = slots.getFirst();
             // A packet-out that starts at the slot would not work: the switch does not trace it through conntrack.
-            PacketPath rest = TraceReader.read(trace(control, "%s,dp_hash=%#x".formatted(packet, HASHED | slot)));
+            PacketPath rest = read(control, trace(control, "%s,dp_hash=%#x".formatted(packet, HASHED | slot)));
             return new PacketPath(
                     traced.listener(),
                     traced.slotSet(),
@@ -89,6 +92,26 @@ public final class PacketTracer {
                     "cannot trace on bridge " + bridge.name() + ": " + failed.getMessage(),
                     failed);
         }
+    }
+
+    /** A trace can end at a tunnel port, so the outer packet gets a trace of its own. */
+    private PacketPath read(UnixControl control, String output) throws UnixControlException {
+        PacketPath inner = TraceReader.read(output);
+        Matcher tunnel = TUNNEL.matcher(output);
+        if (!tunnel.find()) {
+            return inner;
+        }
+        PacketPath outer = TraceReader.read(
+                trace(control, "in_port=%s,udp,nw_dst=%s".formatted(ProbeNetwork.INTERFACE, tunnel.group(1))));
+        return new PacketPath(
+                inner.listener(),
+                inner.slotSet(),
+                inner.slot(),
+                inner.member(),
+                outer.port(),
+                outer.mac(),
+                outer.drop(),
+                inner.source());
     }
 
     /** A trace does not consult conntrack. It is told that the connection is new and that translations succeed. */

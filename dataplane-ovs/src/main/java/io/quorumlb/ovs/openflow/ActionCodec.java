@@ -32,6 +32,7 @@ final class ActionCodec {
     private static final int NXAST_CT_CLEAR = 43;
     private static final int NXAST_ENCAP = 46;
     private static final int NXAST_DECAP = 47;
+    private static final int NXAST_CHECK_PKT_LARGER = 49;
     private static final int PT_ETHERNET = 0;
     private static final int PT_NSH = 0x1_894f;
     private static final int PT_USE_NEXT_PROTO = 0xfffe;
@@ -89,6 +90,11 @@ final class ActionCodec {
             case Action.Encap(Action.Header header) ->
                 packetType(NXAST_ENCAP, header == Action.Header.NSH ? PT_NSH : PT_ETHERNET, out);
             case Action.Decap() -> packetType(NXAST_DECAP, PT_USE_NEXT_PROTO, out);
+            case Action.CheckLarger(int bytes, Field register, int bit) -> {
+                int start = beginNicira(NXAST_CHECK_PKT_LARGER, out);
+                OxmCodec.encodeName(register, out.writeShort(bytes).writeShort(bit));
+                finish(start, out);
+            }
             case Action.DecTtl() ->
                 out.writeShort(OFPAT_DEC_NW_TTL).writeShort(8).writeZero(4);
             case Action.SetField set
@@ -265,6 +271,7 @@ final class ActionCodec {
             case NXAST_STACK_PUSH -> decodeWholeField(in).map(Action.Push::new);
             case NXAST_STACK_POP -> decodeWholeField(in).map(Action.Pop::new);
             case NXAST_ENCAP -> decodeEncap(in);
+            case NXAST_CHECK_PKT_LARGER -> decodeCheckLarger(in);
             case NXAST_DECAP ->
                 in.skipBytes(2).readInt() == PT_USE_NEXT_PROTO ? Optional.of(new Action.Decap()) : Optional.empty();
             default -> Optional.empty();
@@ -274,6 +281,14 @@ final class ActionCodec {
     private static Optional<Field> decodeWholeField(ByteBuf in) {
         int offset = in.readUnsignedShort();
         return OxmCodec.decodeName(in).filter(field -> offset == 0 && in.readUnsignedShort() == field.bits());
+    }
+
+    private static Optional<Action> decodeCheckLarger(ByteBuf in) {
+        int bytes = in.readUnsignedShort();
+        int bit = in.readUnsignedShort();
+        return OxmCodec.decodeName(in)
+                .filter(register -> bit < register.bits())
+                .map(register -> new Action.CheckLarger(bytes, register, bit));
     }
 
     private static Optional<Action> decodeEncap(ByteBuf in) {

@@ -2,6 +2,7 @@ package io.quorumlb.ovs.openflow;
 
 import io.quorumlb.ovs.flow.Action;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The frame and actions of a packet-out. */
 public final class OutgoingFrame implements PacketInResponse {
@@ -25,5 +26,11 @@ public final class OutgoingFrame implements PacketInResponse {
 
     public List<Action> actions() {
         return actions;
+    }
+
+    /** Returns this frame with an action before its others. */
+    public OutgoingFrame after(Action first) {
+        return new OutgoingFrame(
+                bytes, Stream.concat(Stream.of(first), actions.stream()).toList());
     }
 }

@@ -3,7 +3,10 @@ package io.quorumlb.ovs.packet;
 import io.quorumlb.net.IpFamily;
 import java.util.Optional;
 
-/** Builds the response to a packet for a closed port: a TCP reset, or otherwise an ICMP port unreachable. */
+/**
+ * Builds the response to a packet that is not forwarded. A closed port gets a TCP reset, or otherwise an ICMP port
+ * unreachable.
+ */
 public final class RejectResponder {
     private static final int ICMP = 1;
     private static final int IGMP = 2;
@@ -35,6 +38,8 @@ public final class RejectResponder {
 
     private static final int PORT_UNREACHABLE_IPV4 = 0x0303;
     private static final int PORT_UNREACHABLE_IPV6 = 0x0104;
+    private static final int FRAGMENTATION_NEEDED = 0x0304;
+    private static final int PACKET_TOO_BIG = 0x0200;
 
     private final ReceivedPacket packet;
 
@@ -50,6 +55,16 @@ public final class RejectResponder {
      */
     public static Optional<byte[]> of(byte[] frame) {
         return ReceivedPacket.parse(frame).flatMap(packet -> new RejectResponder(packet).respond());
+    }
+
+    /**
+     * Returns the ICMP error that reports an MTU to a packet's sender (RFC 1191, RFC 8201). Empty for ICMP, IPv4 fragments,
+     * multicast and corrupt packets.
+     */
+    public static Optional<byte[]> tooBig(byte[] frame, int mtu) {
+        return ReceivedPacket.parse(frame)
+                .filter(packet -> packet.protocol() != ICMP && packet.protocol() != ICMPV6)
+                .map(packet -> new RejectResponder(packet).error(FRAGMENTATION_NEEDED, PACKET_TOO_BIG, mtu));
     }
 
     private Optional<byte[]> respond() {
@@ -89,12 +104,16 @@ public final class RejectResponder {
     }
 
     private byte[] unreachable() {
+        return error(PORT_UNREACHABLE_IPV4, PORT_UNREACHABLE_IPV6, 0);
+    }
+
+    private byte[] error(int ipv4TypeAndCode, int ipv6TypeAndCode, int parameter) {
         boolean ipv4 = packet.family() == IpFamily.IPV4;
         byte[] quoted = packet.quoted(ipv4 ? QUOTED_IPV4_MAX : QUOTED_IPV6_MAX);
         byte[] message = new FrameWriter(ICMP_BYTES + quoted.length)
-                .uint16(ipv4 ? PORT_UNREACHABLE_IPV4 : PORT_UNREACHABLE_IPV6)
+                .uint16(ipv4 ? ipv4TypeAndCode : ipv6TypeAndCode)
                 .uint16(0)
-                .uint32(0)
+                .uint32(parameter)
                 .octets(quoted)
                 .frame();
         return framed(ipv4 ? ICMP : ICMPV6, 2, message);

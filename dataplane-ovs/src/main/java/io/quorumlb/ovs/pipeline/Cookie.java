@@ -144,7 +144,15 @@ public final class Cookie {
         /** Returns a reassembled packet to the controller before it leaves the switch. */
         REFRAGMENT(0x55),
         /** A counted drop: the controller could not reassemble a datagram. */
-        REASSEMBLY_FAILED(0x56);
+        REASSEMBLY_FAILED(0x56),
+        /** Carries a packet into or out of a tunnel. */
+        TUNNEL(0x60),
+        /** A counted drop that the controller reports or fragments: the packet is too big for its tunnel. */
+        TOO_BIG(0x61),
+        /** A counted drop: the node lacks the tunnel's port or source address. */
+        NO_TUNNEL(0x62),
+        /** A counted drop: overflow that the VIP does not accept from its sender, or that would overflow again. */
+        OVERFLOW(0x63);
 
         private final int code;
 

@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.pipeline;
 
-import io.quorumlb.net.Forwarding;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
@@ -34,7 +33,7 @@ final class DirectFlows implements ForwardingFlows {
                 .filter(port -> !port.shared())
                 .toList();
         for (ServedListener listener : intent.listeners()) {
-            if (intent.forwardingOf(listener) == Forwarding.DIRECT) {
+            if (intent.returnsDirectly(listener)) {
                 Match fromVip = Headers.from(Headers.ip(listener.vip().family()), listener.vip());
                 dedicated.forEach(port -> flows.add(
                         PipelineTable.UN_DNAT,

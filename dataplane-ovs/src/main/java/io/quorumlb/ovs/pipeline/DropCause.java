@@ -50,6 +50,12 @@ public enum DropCause {
     FRAGMENT_LIMIT,
     /** A datagram's fragments were incomplete, overlapping or malformed. */
     REASSEMBLY,
+    /** The packet is too big for its tunnel. The controller reports that to the client, or fragments the packet. */
+    TOO_BIG,
+    /** The node lacks the tunnel's port, or an IPv4 source address in the member's segment. */
+    NO_TUNNEL,
+    /** The VIP does not accept overflow from the packet's sender, or the packet would overflow again. */
+    OVERFLOW,
     /** A table missed although it should always match. This is a bug. */
     DEFECT;
 
@@ -81,6 +87,7 @@ public enum DropCause {
                     ICMP_REPAIR,
                     COPY_ERROR,
                     DIRECT_REPLY,
+                    TUNNEL,
                     PROBE,
                     PROBE_ERROR,
                     CONNECTION_RATE,
@@ -106,6 +113,9 @@ public enum DropCause {
             case UNKNOWN_PORT -> Optional.of(UNKNOWN_PORT);
             case MALFORMED -> Optional.of(MALFORMED);
             case TTL -> Optional.of(TTL);
+            case TOO_BIG -> Optional.of(TOO_BIG);
+            case NO_TUNNEL -> Optional.of(NO_TUNNEL);
+            case OVERFLOW -> Optional.of(OVERFLOW);
             case NO_MAC -> Optional.of(NO_MAC);
             case NOT_OURS, YIELD -> Optional.of(NOT_OURS);
             case ICMP -> Optional.of(ICMP);
@@ -126,6 +136,7 @@ public enum DropCause {
                     case SLOT_FUNCTION -> NO_GENERATION;
                     case UN_DNAT, MEMBER_REPLY, CLIENT_REPLY -> NO_REPLY;
                     case KNOWN_MEMBER -> NO_CONNECTION;
+                    case TUNNEL -> NO_TUNNEL;
                     case EGRESS, CLIENT_HOP -> NO_SEGMENT;
                     case YIELD,
                             LISTENER,

@@ -42,6 +42,10 @@ final class EgressFlows {
                 flows.add(PipelineTable.EGRESS, 100, ofMember, Cookie.of(Cookie.Kind.NO_MAC, pool.id(), member.id()));
                 continue;
             }
+            if (pool.forwarding() == Forwarding.TUNNEL) {
+                TunnelFlows.addEgress(intent, pool, member, flows);
+                continue;
+            }
             Port port = segment.port();
             boolean hairpin = pool.forwarding() != Forwarding.NAT
                     || port.number() == intent.uplink().number();

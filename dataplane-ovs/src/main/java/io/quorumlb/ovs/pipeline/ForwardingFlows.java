@@ -9,7 +9,7 @@ import java.util.List;
  * The flows of one forwarding mode. They take a request from table 13, where {@code reg2} holds the member and {@code
  * reg3} the listener, and handle its replies. A mode adds its own flows to table 0 and the miss flows of its own tables.
  */
-sealed interface ForwardingFlows permits NatFlows, SourceNatFlows, DirectFlows {
+sealed interface ForwardingFlows permits NatFlows, SourceNatFlows, DirectFlows, TunnelFlows {
     /** Returns the builder that adds a mode's flows to the list. */
     static ForwardingFlows of(Forwarding mode, SwitchIntent intent, FlowList flows) {
         return switch (mode) {
@@ -18,6 +18,7 @@ sealed interface ForwardingFlows permits NatFlows, SourceNatFlows, DirectFlows {
             case SOURCE_NAT -> new SourceNatFlows(intent, flows);
 
             case DIRECT -> new DirectFlows(intent, flows);
+            case TUNNEL -> new TunnelFlows(intent, flows);
         };
     }
 

@@ -119,7 +119,7 @@ final class ListenerFlows {
     }
 
     /** A rejected client opens no connection, so it does not count against the listener's rate. */
-    private static PipelineTable nextTable(ServedListener listener, int slots) {
+    static PipelineTable nextTable(ServedListener listener, int slots) {
         PipelineTable next = SlotSets.nextTable(slots);
         return next == PipelineTable.SLOT_FUNCTION && listener.connectionRate() > 0
                 ? PipelineTable.CONNECTION_RATE

@@ -74,7 +74,12 @@ final class PathPrediction {
                             : "the pool's slot table is not installed");
         }
         Optional<ServedMember> member = member(intent, listener, chosen);
-        Forwarding mode = intent.forwardingOf(listener);
+        Forwarding mode = listener.pools().stream()
+                .flatMap(id -> intent.pool(id).stream())
+                .filter(pool -> member.filter(pool.members()::contains).isPresent())
+                .map(ServedPool::forwarding)
+                .findFirst()
+                .orElse(intent.forwardingOf(listener));
         Optional<ServedMember> reached =
                 member.filter(known -> known.mac().isPresent() && hasSource(intent, mode, known));
         var path = new PacketPath(
@@ -108,7 +113,8 @@ final class PathPrediction {
     }
 
     private static boolean keepsUdp(SwitchIntent intent, ServedListener listener, int member) {
-        return member(intent, listener, member).isPresent()
+        return intent.forwardingOf(listener) != Forwarding.SOURCE_NAT
+                && member(intent, listener, member).isPresent()
                 && intent.pools().stream()
                         .flatMap(pool -> pool.slotTracking().stream())
                         .noneMatch(tracking -> tracking.lostUdp().contains(member));
@@ -132,6 +138,10 @@ final class PathPrediction {
 
     private static boolean hasSource(SwitchIntent intent, Forwarding mode, ServedMember member) {
         SegmentPort segment = intent.segments().get(member.segment());
+        if (mode == Forwarding.TUNNEL) {
+            return member.mac().isEmpty()
+                    || TunnelFlows.endpoint(intent, member).isPresent();
+        }
         return mode != Forwarding.SOURCE_NAT
                 || (segment != null
                         && segment.sources().stream()
@@ -145,6 +155,9 @@ final class PathPrediction {
         }
         if (member.isEmpty()) {
             return "this node has no port in the member's segment";
+        }
+        if (mode == Forwarding.TUNNEL && member.get().mac().isPresent()) {
+            return TraceReader.NO_TUNNEL;
         }
         return hasSource(intent, mode, member.get())
                 ? "the member's MAC address is unresolved"

@@ -89,6 +89,7 @@ public final class Pipeline {
         ResponderFlows.addShared(pipeline.flows);
         SegmentClientFlows.addIngress(intent, pipeline.flows);
         intent.probes().ifPresent(probes -> VipProbeFlows.add(intent, probes, pipeline.flows));
+        intent.tunnels().ifPresent(tunnels -> TunnelFlows.addTunnels(intent, tunnels, pipeline.flows));
         ListenerFlows.add(intent, pipeline.flows);
         SourceFilterFlows.addShared(intent.filters(), pipeline.flows);
         FragmentFlows.add(intent, pipeline.flows);
@@ -98,7 +99,7 @@ public final class Pipeline {
         SortedSet<Forwarding> modes = modes(intent);
         modes.forEach(mode -> pipeline.flowsOf(mode).addShared());
         // A switch with only nat pools keeps the released flows.
-        if (modes.size() > 1) {
+        if (modes.size() > 1 || intent.tunnels().isPresent()) {
             SourceNatReplyFlows.addRelays(intent, pipeline.flows);
         }
         SlotFunctions.fingerprint().forEach(pipeline.flows::add);
@@ -152,6 +153,7 @@ public final class Pipeline {
                 && before.routers().equals(after.routers())
                 && before.slotFunction() == after.slotFunction()
                 && before.zones().equals(after.zones())
+                && before.tunnels().equals(after.tunnels())
                 && before.segmentClients() == after.segmentClients()
                 && before.replication().equals(after.replication())
                 && before.probes().equals(after.probes());

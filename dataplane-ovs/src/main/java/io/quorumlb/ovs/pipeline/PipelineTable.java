@@ -152,6 +152,8 @@ public enum PipelineTable {
     PREFIXES(PrefixFlows.TABLE),
     /** Counts the fragmented packets that the controller drops. */
     FRAGMENT_DROP(122),
+    /** Sends a packet into its tunnel, unless it is too big. */
+    TUNNEL(130),
     /** Shows which generation the switch holds; no packet reaches it. */
     MARKER(250);
 

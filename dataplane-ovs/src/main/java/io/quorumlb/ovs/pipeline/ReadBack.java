@@ -180,9 +180,9 @@ public final class ReadBack {
     public static SortedMap<Integer, MacAddress> memberMacs(Collection<Flow> flows) {
         SortedMap<Integer, MacAddress> macs = new TreeMap<>();
         for (Flow flow : flows) {
-            if (flow.key().table() == PipelineTable.EGRESS.id()
-                    && Cookie.isKind(flow.cookie(), Cookie.Kind.EGRESS)
-                    && Cookie.object(flow.cookie()) != 0) {
+            boolean egress =
+                    flow.key().table() == PipelineTable.EGRESS.id() && Cookie.isKind(flow.cookie(), Cookie.Kind.EGRESS);
+            if ((egress || Cookie.isKind(flow.cookie(), Cookie.Kind.TUNNEL)) && Cookie.object(flow.cookie()) != 0) {
                 written(flow.instructions(), Field.ETH_DST)
                         .ifPresent(mac -> macs.put(Cookie.object(flow.cookie()), new MacAddress(mac)));
             }

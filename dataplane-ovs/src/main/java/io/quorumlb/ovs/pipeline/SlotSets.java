@@ -72,6 +72,7 @@ public final class SlotSets {
                         Stream.of(
                                 REJECT_METER,
                                 SourceNatFlows.RELEASE_METER,
+                                TunnelFlows.METER,
                                 CopyFlows.METER,
                                 CopyFlows.SYN_METER,
                                 FragmentFlows.REQUESTS,

@@ -46,6 +46,7 @@ import java.util.TreeSet;
  * @param filters the listeners' allow and deny lists
  * @param fragments the IDs of the listeners that forward fragmented packets
  * @param probes the paths of health checks to VIPs; empty if there are none
+ * @param tunnels the tunnels to members and from other clusters; empty if there are none
  * @param replication how the connection table is replicated; empty while the cluster uses the released flows
  */
 @RecordBuilder
@@ -63,6 +64,7 @@ public record SwitchIntent(
         SourceFilters filters,
         SortedSet<Integer> fragments,
         Optional<VipProbes> probes,
+        Optional<Tunnels> tunnels,
         Optional<Replication> replication)
         implements SwitchIntentBuilder.With {
     public SwitchIntent {
@@ -97,6 +99,7 @@ public record SwitchIntent(
                 false,
                 SourceFilters.NONE,
                 new TreeSet<>(),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
     }
@@ -139,6 +142,15 @@ public record SwitchIntent(
         return pool(listener.poolId()).map(ServedPool::forwarding).orElse(listener.forwarding());
     }
 
+    /** Returns true if a listener reaches a pool whose members reply from the VIP. */
+    public boolean returnsDirectly(ServedListener listener) {
+        return forwardingOf(listener).returnsDirectly()
+                || (listener.reachesOtherPools()
+                        && listener.pools().stream()
+                                .flatMap(id -> pool(id).stream())
+                                .anyMatch(pool -> pool.forwarding().returnsDirectly()));
+    }
+
     /** Returns the slot function of a listener's new connections. */
     public SlotFunction slotFunctionOf(ServedListener listener) {
         return listener.handover().flatMap(ListenerHandover::heldFunction).orElse(slotFunction);
@@ -154,6 +166,13 @@ public record SwitchIntent(
         return segments.values().stream()
                 .filter(segment -> segment.vips().containsKey(vip))
                 .findFirst();
+    }
+
+    /** Returns the MAC address of the router on a VIP's port, if it is resolved. */
+    public Optional<MacAddress> routerOf(IpAddress vip) {
+        Optional<MacAddress> ofSegment =
+                segmentOf(vip).map(segment -> segment.router().get(vip.family()));
+        return portOf(vip).number() == uplink.number() ? nextHop(vip.family()).or(() -> ofSegment) : ofSegment;
     }
 
     /** Returns the port on which a VIP's requests arrive: its segment's for an owned VIP, otherwise the uplink. */

@@ -18,6 +18,8 @@ public final class TraceReader {
     /** Why a switch drops the packets of unknown connections while its connection table is incomplete. */
     static final String FILLING = "the connection is unknown, and this node is still filling its connection table";
 
+    static final String NO_TUNNEL = "this node lacks the tunnel's port or source address";
+
     private static final Pattern STEP =
             Pattern.compile("^ *(\\d{1,3})\\. .*priority \\d{1,5}(?:, cookie 0x([0-9a-f]{1,16}))?\\s*$");
     private static final Pattern OUTPUT = Pattern.compile("^ *output:(\\d{1,9})\\s*$");
@@ -163,6 +165,9 @@ public final class TraceReader {
             case NO_CONNECTION -> "the packet belongs to no connection and cannot open one";
             case RELEASE -> "the connection's member is down or deleted";
             case FILLING -> FILLING;
+            case TOO_BIG -> "the packet is too big for the tunnel";
+            case NO_TUNNEL -> NO_TUNNEL;
+            case OVERFLOW -> "overflow from a sender that the VIP does not accept, or that would overflow again";
             case MISS -> "no flow in the table matches";
             case INGRESS,
                     LISTENER,
@@ -180,6 +185,7 @@ public final class TraceReader {
                     ICMP_REPAIR,
                     COPY_ERROR,
                     DIRECT_REPLY,
+                    TUNNEL,
                     PROBE,
                     PROBE_ERROR,
                     CONNECTION_RATE,

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * Tables 0 and 70: carry health checks to a VIP at a member's MAC address. The host calls a stand-in address on the
@@ -40,7 +41,7 @@ public final class VipProbeFlows {
     private VipProbeFlows() {}
 
     static void add(SwitchIntent intent, VipProbes probes, FlowList flows) {
-        flows.addMiss(PipelineTable.PROBE_REPLY);
+        addReplyTable(flows);
         SwitchPort host = probes.port();
         probes.standIns().forEach((path, standIn) -> {
             SegmentPort segment = intent.segments().get(path.segment());
@@ -49,6 +50,11 @@ public final class VipProbeFlows {
                 addRelays(segment, probes.peerGateways(), path, standIn, flows);
             }
         });
+    }
+
+    /** Adds the flows of table 70 that no single probe needs. */
+    static void addReplyTable(FlowList flows) {
+        flows.addMiss(PipelineTable.PROBE_REPLY);
         for (IpFamily family : IpFamily.values()) {
             ResponderFlows.addIcmpErrors(PipelineTable.PROBE_REPLY, ERROR, Cookie.Kind.PROBE_ERROR, family, flows);
         }
@@ -70,7 +76,7 @@ public final class VipProbeFlows {
                         required(host, port, path, standIn).stream().allMatch(flow -> holds(snapshot, flow)));
     }
 
-    private static boolean holds(SwitchSnapshot snapshot, Flow flow) {
+    static boolean holds(SwitchSnapshot snapshot, Flow flow) {
         InstalledFlow installed = snapshot.own().get(flow.key());
         return installed != null && installed.flow().equals(flow);
     }
@@ -90,10 +96,7 @@ public final class VipProbeFlows {
 
     private static List<Flow> required(SwitchPort host, Port port, VipProbes.Path path, IpAddress standIn) {
         IpFamily family = standIn.family();
-        Action toHostMac = new Action.SetField(Field.ETH_DST, host.mac().value());
-        List<Action> reflect = new ArrayList<>(Reversal.of(family, Protocol.UDP));
-        reflect.addAll(List.of(toHostMac, new Action.InPort()));
-        return List.of(
+        Stream<Flow> translations = Stream.of(
                 flow(
                         ingress(Headers.to(Headers.ip(family), standIn).with(Field.IN_PORT, host.number())),
                         Instruction.ApplyActions.of(
@@ -105,7 +108,16 @@ public final class VipProbeFlows {
                 flow(
                         ingress(Headers.to(replies(port, path), path.source())),
                         Instruction.ApplyActions.of(Headers.setSource(standIn)),
-                        Pipeline.goTo(PipelineTable.PROBE_REPLY)),
+                        Pipeline.goTo(PipelineTable.PROBE_REPLY)));
+        return Stream.concat(translations, hostFlows(host, family).stream()).toList();
+    }
+
+    /** Returns the flow that passes replies to the host, and the reflector. */
+    static List<Flow> hostFlows(SwitchPort host, IpFamily family) {
+        Action toHostMac = new Action.SetField(Field.ETH_DST, host.mac().value());
+        List<Action> reflect = new ArrayList<>(Reversal.of(family, Protocol.UDP));
+        reflect.addAll(List.of(toHostMac, new Action.InPort()));
+        return List.of(
                 flow(
                         new FlowKey(PipelineTable.PROBE_REPLY.id(), REPLY, Headers.ip(family)),
                         Instruction.ApplyActions.of(

@@ -131,6 +131,7 @@ class EveryEncoderTest {
         actions.put("Encap", new Action.Encap(Action.Header.ETHERNET));
         actions.put("Encap nsh", new Action.Encap(Action.Header.NSH));
         actions.put("Decap", new Action.Decap());
+        actions.put("CheckLarger", new Action.CheckLarger(1464, Field.REG1, 16));
         actions.put("Move nsh", new Action.Move(Field.NSH_SPI, 0, Field.NSH_C3, 0, 24));
         actions.put("SetField nsh", new Action.SetField(Field.NSH_C1, 7));
         actions.put("ConntrackClear", new Action.ConntrackClear());
@@ -227,6 +228,9 @@ class EveryEncoderTest {
                     REG6,
                     REG7,
                     PKT_MARK,
+                    TUN_ID,
+                    TUN_SRC,
+                    TUN_DST,
                     REG12,
                     REG13,
                     REG14,
@@ -312,6 +316,9 @@ class EveryEncoderTest {
                     REG6,
                     REG7,
                     PKT_MARK,
+                    TUN_ID,
+                    TUN_SRC,
+                    TUN_DST,
                     REG12,
                     REG13,
                     REG14,

@@ -3,14 +3,18 @@ package io.quorumlb.ovs.pipeline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.net.Tunnel;
+import io.quorumlb.net.TunnelType;
 import io.quorumlb.ovs.connection.ClientAffinity;
 import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.flow.Action;
@@ -71,6 +75,7 @@ class PipelineDocumentTest {
                     DualStackFixture.intent(),
                     SourceFilterFlowsTest.list("::/0", "10.0.0.0/8"),
                     SourceFilterFlowsTest.list("10.1.2.3")),
+            overflowing(),
             DualStackFixture.intent().withSlotFunction(SlotFunction.PACKET_MARK),
             sourceNat(IpFamily.IPV6, DatapathType.NETDEV, true),
             sourceNat(IpFamily.IPV4, DatapathType.SYSTEM, false),
@@ -223,6 +228,38 @@ class PipelineDocumentTest {
                                 .toList())
                 .withProbes(Optional.of(
                         new VipProbes(DirectFixture.PROBE_PORT, new TreeSet<>(List.of(path)), new TreeMap<>())));
+    }
+
+    /** Returns a node whose source NAT pool has a tunnel as its fallback, and which accepts overflow itself. */
+    private static SwitchIntent overflowing() {
+        IpAddress vip = FlatFixture.vip(IpFamily.IPV4);
+        IpAddress gateway = FlatFixture.gateway(IpFamily.IPV4, 1);
+        SwitchIntent intent = FlatFixture.intent(
+                1,
+                List.of(new ServedListener(
+                        1,
+                        7,
+                        vip,
+                        Traffic.port(Protocol.TCP, 80),
+                        HashFields.FIVE_TUPLE,
+                        new EmptyPolicy.FallbackPool("remote"),
+                        Optional.of(8),
+                        false)),
+                List.of(
+                        FlatFixture.pool(7, Forwarding.SOURCE_NAT, IpFamily.IPV4, 80, 1),
+                        FlatFixture.pool(8, Forwarding.TUNNEL, IpFamily.IPV4, 80, 2, 3)));
+        var endpoint = new Tunnels.Endpoint(
+                Tunnel.DEFAULT, intent.uplink(), gateway, FlatFixture.member(IpFamily.IPV4, 3), FlatFixture.mac(1));
+        var senders =
+                new Tunnels.Senders(TunnelType.VXLAN, new TreeSet<>(List.of(InterfacePrefix.parse("10.0.0.0/8"))));
+        return intent.with(TrackingFixture.replication(1))
+                .withTunnels(Optional.of(new Tunnels(
+                        DirectFixture.PROBE_PORT,
+                        new TreeMap<>(Map.of(TunnelType.VXLAN, 50)),
+                        new TreeMap<>(Map.of(83, endpoint)),
+                        List.of(new Tunnels.Probe(83, vip, gateway)),
+                        new TreeMap<>(Map.of(vip, senders)),
+                        new TreeMap<>(Map.of(1, 8)))));
     }
 
     private static ServedPool first() {

@@ -117,6 +117,7 @@ public class SegmentClientPacketsTest {
                 SourceFilters.NONE,
                 new TreeSet<>(),
                 released.probes(),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -2,6 +2,7 @@ package io.quorumlb.lbctl.cluster;
 
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.EnumNames;
+import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -104,6 +105,12 @@ public final class Trace implements SessionCommand {
             case FORWARDING_SOURCE_NAT ->
                 Optional.of("forwarding source-nat: the member sees a source address of the forwarding node"
                         + (trace.getRouter().isEmpty() ? "" : ", and MAC is that of router " + trace.getRouter()));
+            case FORWARDING_TUNNEL ->
+                Optional.of(
+                        "forwarding tunnel: the packet goes unchanged through %s%s, and the reply bypasses the nodes"
+                                .formatted(
+                                        ForwardingText.tunnel(trace.getTunnel()).describe(),
+                                        trace.getRouter().isEmpty() ? "" : " via router " + trace.getRouter()));
             case FORWARDING_DIRECT ->
                 Optional.of("forwarding direct: addresses and ports are unchanged, and the reply bypasses the nodes");
             case FORWARDING_NAT, FORWARDING_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();

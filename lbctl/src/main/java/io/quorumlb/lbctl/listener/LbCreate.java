@@ -41,6 +41,9 @@ public final class LbCreate implements SessionCommand {
     private String description = "";
 
     @Mixin
+    private final OverflowOptions overflow = new OverflowOptions();
+
+    @Mixin
     private final LabelOptions labels = new LabelOptions();
 
     @Mixin
@@ -63,6 +66,7 @@ public final class LbCreate implements SessionCommand {
             loadBalancer.setVip(vip);
         }
         vip6.ifPresent(loadBalancer::setVip6);
+        overflow.applyTo(loadBalancer);
         var request = CreateLoadBalancerRequest.newBuilder()
                 .setLoadBalancer(loadBalancer)
                 .build();

@@ -33,6 +33,9 @@ public final class LbSet implements SessionCommand {
     private Optional<String> description = Optional.empty();
 
     @Mixin
+    private final OverflowOptions overflow = new OverflowOptions();
+
+    @Mixin
     private final LabelUpdateOptions labels = new LabelUpdateOptions();
 
     @Override
@@ -48,6 +51,7 @@ public final class LbSet implements SessionCommand {
         state.map(value -> EnumNames.parse(LoadBalancerState.values(), value, "--state"))
                 .ifPresent(loadBalancer::setState);
         description.ifPresent(loadBalancer::setDescription);
+        overflow.applyTo(loadBalancer);
         return loadBalancer.build();
     }
 }

@@ -2,12 +2,12 @@ package io.quorumlb.lbctl.member;
 
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.CounterTable;
+import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
-import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.GetCountersRequest;
 import io.quorumlb.proto.v1.GetCountersResponse;
 import io.quorumlb.proto.v1.MemberCounters;
@@ -73,7 +73,7 @@ public final class MemberStats implements SessionCommand {
         CounterTable.noteDirectReturn(
                 page,
                 response.getSum().getMembersList().stream()
-                        .filter(entry -> entry.getForwarding() == Forwarding.FORWARDING_DIRECT)
+                        .filter(entry -> ForwardingText.returnsDirectly(entry.getForwarding()))
                         .map(MemberCounters::getListener)
                         .distinct()
                         .toList());

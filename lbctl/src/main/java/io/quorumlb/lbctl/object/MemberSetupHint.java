@@ -3,7 +3,6 @@ package io.quorumlb.lbctl.object;
 import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.ListPoolsRequest;
 
 /** Reminds the user that the members of a direct pool need the VIPs. */
@@ -15,7 +14,7 @@ public final class MemberSetupHint {
         var request = ListPoolsRequest.newBuilder().setName(pool).build();
         try {
             if (session.query(stub -> stub.listPools(request)).getPoolsList().stream()
-                    .anyMatch(found -> found.getForwarding() == Forwarding.FORWARDING_DIRECT)) {
+                    .anyMatch(found -> ForwardingText.returnsDirectly(found.getForwarding()))) {
                 session.report(ForwardingText.setupHint(pool));
             }
         } catch (CommandFailure _) {

@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl.option;
 
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.Tunnel;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -86,6 +87,20 @@ public class CountConverter implements ITypeConverter<Integer> {
     public static final class Days extends CountConverter {
         Days() {
             super(1, 36_500);
+        }
+    }
+
+    /** Converts a VXLAN network identifier or GRE key. */
+    public static final class TunnelKey extends CountConverter {
+        TunnelKey() {
+            super(1, Tunnel.KEY_MAX);
+        }
+    }
+
+    /** Converts the MTU on the way of a tunnel. */
+    public static final class TunnelMtu extends CountConverter {
+        TunnelMtu() {
+            super(Tunnel.MTU_MIN, Tunnel.MTU_MAX);
         }
     }
 }

@@ -1,17 +1,21 @@
 package io.quorumlb.lbctl.output;
 
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.net.Tunnel;
+import io.quorumlb.net.TunnelType;
 import io.quorumlb.proto.v1.Forwarding;
 import java.util.List;
 
 /** Names, parses and explains forwarding modes. */
 public final class ForwardingText {
     /** The values of {@code --forwarding}. */
-    public static final String VALUES = "nat|source-nat|direct";
+    public static final String VALUES = "nat|source-nat|direct|tunnel";
 
     /** The help of {@code --forwarding}, without the default. */
     public static final String HELP = "Forwarding mode. With source-nat, members need no change but see a node's"
             + " address. With direct, members hold the VIP and reply to the client themselves. With nat, members route"
-            + " their replies through the nodes.";
+            + " their replies through the nodes. Tunnel is like direct, for members behind a router or another cluster.";
 
     private ForwardingText() {}
 
@@ -50,7 +54,7 @@ public final class ForwardingText {
                 List.of(
                         "members need no change, but see a node's address instead of the client's",
                         "to keep the client's address, use --forwarding direct");
-            case FORWARDING_DIRECT -> List.of("members see the client's address");
+            case FORWARDING_DIRECT, FORWARDING_TUNNEL -> List.of("members see the client's address");
             case FORWARDING_NAT, FORWARDING_UNSPECIFIED, UNRECOGNIZED ->
                 List.of(
                         "members see the client's address",
@@ -62,5 +66,23 @@ public final class ForwardingText {
     /** Returns the reminder for a direct pool, whose members serve only after they have been set up. */
     public static String setupHint(String pool) {
         return "each member must hold the VIPs: 'lbctl pool member-setup %s' prints the commands".formatted(pool);
+    }
+
+    /** Returns true if members hold the VIP and their replies bypass the nodes. */
+    public static boolean returnsDirectly(Forwarding mode) {
+        return mode == Forwarding.FORWARDING_DIRECT || mode == Forwarding.FORWARDING_TUNNEL;
+    }
+
+    /** Returns a tunnel with its defaults filled in. */
+    public static Tunnel tunnel(io.quorumlb.proto.v1.Tunnel message) {
+        TunnelType type = switch (message.getType()) {
+            case TUNNEL_TYPE_UNSPECIFIED, TUNNEL_TYPE_VXLAN -> TunnelType.VXLAN;
+            case TUNNEL_TYPE_GRE -> TunnelType.GRE;
+            case UNRECOGNIZED ->
+                throw new CommandFailure(
+                        ExitCode.UNKNOWN,
+                        "this lbctl does not know the pool's tunnel type: use an lbctl of the same version as the node");
+        };
+        return Tunnel.withDefaults(type, message.getKey(), message.getMtu());
     }
 }

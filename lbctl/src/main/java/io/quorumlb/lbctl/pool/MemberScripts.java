@@ -13,24 +13,33 @@ import java.util.stream.Stream;
 
 /** Builds the shell scripts that prepare a Linux member for each forwarding mode. */
 final class MemberScripts {
-    private static final String ARP_SYSCTLS =
-            "sysctl -w net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2";
+    static final String ARP_SYSCTLS = "sysctl -w net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2";
 
     private MemberScripts() {}
 
     /** Returns the commands for direct server return, which last until the next reboot. */
     static List<String> direct(String pool, SortedSet<IpAddress> vips) {
-        List<String> lines = directHeader(pool, vips);
+        return script(directHeader(pool, vips), directCommands(vips));
+    }
+
+    /** Returns a script that runs commands until one fails. */
+    static List<String> script(List<String> header, List<String> commands) {
+        List<String> lines = new ArrayList<>(header);
         // Chained, so that no address is added after a failed sysctl. 'set -e' would end an interactive shell.
-        lines.addAll(String.join(" &&\n", directCommands(vips)).lines().toList());
+        lines.addAll(String.join(" &&\n", commands).lines().toList());
         lines.add("# This lasts until the next reboot. For a permanent setup, repeat the command with --permanent.");
         return lines;
     }
 
     /** Returns a script that installs and starts a systemd unit with the commands for direct server return. */
     static List<String> directPermanent(String pool, SortedSet<IpAddress> vips) {
+        return unit(pool, directHeader(pool, vips), directCommands(vips));
+    }
+
+    /** Returns a script that installs and starts a systemd unit with the commands. */
+    static List<String> unit(String pool, List<String> header, List<String> commands) {
         String unit = "quorumlb-member-%s.service".formatted(pool);
-        List<String> lines = directHeader(pool, vips);
+        List<String> lines = new ArrayList<>(header);
         lines.addAll(List.of(
                 "cat > /etc/systemd/system/%s <<'END'".formatted(unit),
                 "[Unit]",
@@ -41,7 +50,7 @@ final class MemberScripts {
                 "[Service]",
                 "Type=oneshot",
                 "RemainAfterExit=yes"));
-        directCommands(vips).forEach(command -> lines.add("ExecStart=" + command));
+        commands.forEach(command -> lines.add("ExecStart=" + command));
         lines.addAll(List.of(
                 "",
                 "[Install]",
@@ -73,7 +82,7 @@ final class MemberScripts {
                 .toList();
     }
 
-    private static boolean hasIpv4(SortedSet<IpAddress> vips) {
+    static boolean hasIpv4(SortedSet<IpAddress> vips) {
         return vips.stream().anyMatch(vip -> vip.family() == IpFamily.IPV4);
     }
 

@@ -11,7 +11,6 @@ import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.CreatePoolRequest;
 import io.quorumlb.proto.v1.CreatePoolResponse;
-import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.HashAlgorithm;
 import io.quorumlb.proto.v1.Pool;
 import picocli.CommandLine.Command;
@@ -76,7 +75,7 @@ public final class PoolCreate implements SessionCommand {
                 "pool " + name + " created",
                 (response, page) -> page.line("pool %s created with id %d, revision %d"
                         .formatted(name, response.getId(), response.getRevision())));
-        if (pool.getForwarding() == Forwarding.FORWARDING_DIRECT) {
+        if (ForwardingText.returnsDirectly(pool.getForwarding())) {
             session.report(ForwardingText.setupHint(name));
         }
         return written;

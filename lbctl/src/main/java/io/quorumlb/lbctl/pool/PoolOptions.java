@@ -4,6 +4,7 @@ import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.GuardOptions;
 import io.quorumlb.lbctl.option.MonitorOptions;
 import io.quorumlb.lbctl.option.TimeoutOptions;
+import io.quorumlb.lbctl.option.TunnelOptions;
 import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.output.OnFailureText;
 import io.quorumlb.lbctl.run.CommandFailure;
@@ -57,6 +58,9 @@ final class PoolOptions {
     private final TimeoutOptions timeouts = new TimeoutOptions();
 
     @Mixin
+    private final TunnelOptions tunnel = new TunnelOptions();
+
+    @Mixin
     private final MonitorOptions monitor = new MonitorOptions();
 
     @Mixin
@@ -71,6 +75,7 @@ final class PoolOptions {
         forwarding.map(ForwardingText::parse).ifPresent(desired::setForwarding);
         onFailure.map(OnFailureText::parse).ifPresent(desired::setOnFailure);
         timeouts.applyTo(desired);
+        tunnel.applyTo(desired);
         minEligible.ifPresent(desired::setMinEligible);
         desired.setMonitor(desired.hasMonitor() ? monitor.applyTo(desired.getMonitor()) : monitor.newMonitor());
         if (!guards.guards().equals(PoolGuards.getDefaultInstance())) {

@@ -12,6 +12,7 @@ import io.quorumlb.lbctl.output.OnFailureText;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.PoolTimeouts;
 import io.quorumlb.lbctl.output.Table;
+import io.quorumlb.net.Tunnel;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.Forwarding;
@@ -22,6 +23,7 @@ import io.quorumlb.proto.v1.ListPoolsResponse;
 import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.TunnelType;
 import io.quorumlb.proto.v1.UpdatePoolRequest;
 import java.util.List;
 import java.util.function.Function;
@@ -73,6 +75,13 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
         }
         if (pool.getOnFailure() == OnFailure.ON_FAILURE_UNSPECIFIED) {
             shown.setOnFailure(OnFailure.ON_FAILURE_RESET);
+        }
+        if (pool.getForwarding() == Forwarding.FORWARDING_TUNNEL) {
+            Tunnel tunnel = ForwardingText.tunnel(pool.getTunnel());
+            shown.getTunnelBuilder()
+                    .setType(TunnelType.valueOf("TUNNEL_TYPE_" + tunnel.type()))
+                    .setKey(tunnel.key())
+                    .setMtu(tunnel.mtu());
         }
         return shown.build();
     }

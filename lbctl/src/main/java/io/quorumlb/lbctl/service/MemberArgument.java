@@ -7,6 +7,7 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.net.IpAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -18,10 +19,11 @@ record MemberArgument(String name, HostPort endpoint) {
      * Parses arguments of the form {@code [NAME=]ADDRESS[:PORT]}. An unnamed member is named after its address, and
      * also after its port if the address occurs twice.
      *
+     * @param vip the VIP whose address family the members must have; empty for a tunnel, which carries both
      * @param defaultPort the port of a member that names none; 0 if each must name one
      * @throws CommandFailure if an argument is malformed, repeated, or of another address family than the VIP
      */
-    static List<MemberArgument> parseAll(List<String> arguments, IpAddress vip, int defaultPort) {
+    static List<MemberArgument> parseAll(List<String> arguments, Optional<IpAddress> vip, int defaultPort) {
         List<MemberArgument> given =
                 arguments.stream().map(text -> parse(text, vip, defaultPort)).toList();
         Map<IpAddress, Long> uses = given.stream()
@@ -34,13 +36,13 @@ record MemberArgument(String name, HostPort endpoint) {
         return members;
     }
 
-    private static MemberArgument parse(String text, IpAddress vip, int defaultPort) {
+    private static MemberArgument parse(String text, Optional<IpAddress> vip, int defaultPort) {
         int equals = text.indexOf('=');
         HostPort given = HostPort.parse("MEMBER", text.substring(equals + 1));
-        if (given.address().family() != vip.family()) {
+        if (vip.isPresent() && given.address().family() != vip.get().family()) {
             throw usageError(
                     "MEMBER: %s and the VIP %s must have the same address family; create one service per family"
-                            .formatted(given.address(), vip));
+                            .formatted(given.address(), vip.get()));
         }
         if (given.port() == 0 && defaultPort == 0) {
             throw usageError("MEMBER: '%s' needs a port for its health check, as in %s"

@@ -8,6 +8,7 @@ import io.quorumlb.lbctl.option.ListenerMatchOptions;
 import io.quorumlb.lbctl.option.ListenerOptions;
 import io.quorumlb.lbctl.option.MonitorOptions;
 import io.quorumlb.lbctl.option.TimeoutOptions;
+import io.quorumlb.lbctl.option.TunnelOptions;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.EnumNames;
@@ -22,6 +23,7 @@ import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.ApplyResponse;
+import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.ListenerOrBuilder;
@@ -109,6 +111,9 @@ public final class ServiceCreate implements SessionCommand {
     private final TimeoutOptions timeouts = new TimeoutOptions();
 
     @Mixin
+    private final TunnelOptions tunnel = new TunnelOptions();
+
+    @Mixin
     private final MonitorOptions monitor = new MonitorOptions();
 
     @Mixin
@@ -143,7 +148,10 @@ public final class ServiceCreate implements SessionCommand {
         Listener listener = listener();
         IpAddress address = HostPort.address("VIP", listener.getVip());
         HealthMonitor check = monitor.newServiceMonitor(listener.getProtocol());
-        List<MemberArgument> parsed = MemberArgument.parseAll(members, address, defaultMemberPort(listener, check));
+        List<MemberArgument> parsed = MemberArgument.parseAll(
+                members,
+                Optional.of(address).filter(_ -> ForwardingText.parse(forwarding) != Forwarding.FORWARDING_TUNNEL),
+                defaultMemberPort(listener, check));
         Site.Builder service = Site.newBuilder()
                 .addListeners(listener)
                 .addPools(Pool.newBuilder()
@@ -154,6 +162,7 @@ public final class ServiceCreate implements SessionCommand {
                         .setMonitor(check)
                         .putAllLabels(labels.labels()));
         timeouts.applyTo(service.getPoolsBuilder(0));
+        tunnel.applyTo(service.getPoolsBuilder(0));
         SegmentFinder segments = SegmentFinder.read(session);
         for (MemberArgument member : parsed) {
             service.addMembers(Member.newBuilder()

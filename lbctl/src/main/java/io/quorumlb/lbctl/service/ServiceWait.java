@@ -6,7 +6,6 @@ import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.TimeBudget;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.Health;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ListMembersRequest;
@@ -72,7 +71,7 @@ final class ServiceWait {
     }
 
     private void reportNextSteps(ServiceStatus service) {
-        if (service.getForwarding() == Forwarding.FORWARDING_DIRECT && service.getServing() < service.getWanted()) {
+        if (ForwardingText.returnsDirectly(service.getForwarding()) && service.getServing() < service.getWanted()) {
             session.report(ForwardingText.setupHint(name));
         }
         session.report("the service stays configured and %s: see 'lbctl service show %s'"

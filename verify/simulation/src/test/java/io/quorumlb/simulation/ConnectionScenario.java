@@ -6,6 +6,7 @@ import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
@@ -46,7 +47,9 @@ final class ConnectionScenario {
     /** Returns the commands that extend the basic configuration. */
     List<Command> configuration() {
         SimTopology topology = world.topology;
-        List<Command> commands = new ArrayList<>(List.of(new Command.CreatePool(topology.pool(SPARE))));
+        Pool spare = topology.pool(SPARE);
+        List<Command> commands = new ArrayList<>(List.of(new Command.CreatePool(
+                world.settings.network().hasTunnels() ? spare.withForwarding(Forwarding.TUNNEL) : spare)));
         for (int host = WorldSettings.HOSTS_MAX - 1; host <= WorldSettings.HOSTS_MAX; host++) {
             commands.add(topology.createMember(SPARE, host, 1));
         }
@@ -85,6 +88,7 @@ final class ConnectionScenario {
             if (changing) {
                 SimNode node = dice.pick(world.nodes());
                 if (node.acting()) {
+                    OverflowChecks.check(world, node);
                     operators.write(node, changes.next(), _ -> {});
                 }
                 operators.overrideWhatIsHeld();

@@ -80,6 +80,8 @@ enum Invariant {
     HEALTH_CHANGES_UNDER_WRITE_LOAD,
     /** A reply's source is the VIP that the client addressed, whichever node the reply passes. */
     REPLIES_COME_FROM_THE_VIP,
+    /** Overflow is accepted only from its senders, is served like a client's packet, and never overflows again. */
+    OVERFLOW_ENDS_HERE,
     /** A service reported as serving is reachable, and one reported as down is not, except for stale reports. */
     STATUS_MATCHES_REACHABILITY,
     /** A node in maintenance announces nothing after its withdrawal, even across restarts. */

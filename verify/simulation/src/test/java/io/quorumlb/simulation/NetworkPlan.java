@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param flat true for one shared link that is both the uplink and the only segment; false for three dedicated links
  * @param ownedVip true if the VIP lies in the segment and the nodes have no BGP; only on a flat network
- * @param routedHosts true if every second host is behind the segment's router; only with source NAT alone
+ * @param routedHosts true if every second host is behind the segment's router; only with source NAT and tunnels
  * @param modes the modes that operators give the pool; it starts with the first
  * @param connectionRate the listener's initial limit on new connections per second; 0 for none
  */
@@ -39,5 +39,20 @@ record NetworkPlan(boolean flat, boolean ownedVip, boolean routedHosts, List<For
         boolean flat = dice.percent(70);
         List<Forwarding> modes = dice.pick(flat ? FLAT_MODES : DEDICATED_MODES);
         return new NetworkPlan(flat, flat && dice.percent(80), modes.size() == 1, modes, dice.percent(30) ? 5_000 : 0);
+    }
+
+    /** Returns a plan in which the pool is or becomes a tunnel pool. */
+    static NetworkPlan drawnWithTunnels(SeededRandom dice) {
+        return switch (dice.below(4)) {
+            case 0 -> new NetworkPlan(false, false, false, List.of(Forwarding.NAT, Forwarding.TUNNEL), 0);
+            case 1 -> new NetworkPlan(false, false, false, List.of(Forwarding.TUNNEL, Forwarding.NAT), 0);
+            case 2 -> new NetworkPlan(true, dice.percent(80), false, List.of(Forwarding.DIRECT, Forwarding.TUNNEL), 0);
+            default ->
+                new NetworkPlan(true, dice.percent(80), true, List.of(Forwarding.TUNNEL, Forwarding.SOURCE_NAT), 0);
+        };
+    }
+
+    boolean hasTunnels() {
+        return modes.contains(Forwarding.TUNNEL);
     }
 }

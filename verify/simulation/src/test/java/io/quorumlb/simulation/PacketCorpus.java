@@ -45,6 +45,10 @@ final class PacketCorpus {
             if (SimTopology.networkAt(departure.port()).isEmpty()) {
                 return Optional.empty();
             }
+            if (packet.isTunnelled()) {
+                return Optional.of(new Destination(
+                        packet.address(Field.TUN_DST), packet.destinationPort(), mac, Forwarding.TUNNEL));
+            }
             if (packet.destination().equals(request.destination())) {
                 return Optional.of(SimTopology.host(mac))
                         .filter(host -> host != 0)

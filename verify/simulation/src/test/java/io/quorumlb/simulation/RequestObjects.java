@@ -106,7 +106,7 @@ final class RequestObjects {
         return dice.pick(
                 pool.equals(SimTopology.POOL) || dice.percent(60)
                         ? world.settings.network().modes()
-                        : List.of(Forwarding.values()));
+                        : List.of(Forwarding.NAT, Forwarding.SOURCE_NAT, Forwarding.DIRECT));
     }
 
     /** The timing stays that of the world, by which {@link ProbeOracle} counts. */

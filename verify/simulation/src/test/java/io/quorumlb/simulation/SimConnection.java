@@ -68,11 +68,12 @@ final class SimConnection {
             case NAT -> keepsSource && !keepsDestination;
             case SOURCE_NAT -> isOwnSource(first.source()) && !keepsDestination;
             case DIRECT -> keepsSource && keepsDestination;
+            case TUNNEL -> keepsSource && keepsDestination && isOwnSource(first.address(Field.TUN_SRC));
         };
         if (!translated || first.get(Field.IP_TTL) != syn.get(Field.IP_TTL) - 1) {
             return Optional.of("with %s the SYN %s leaves as %s".formatted(mode, syn, first));
         }
-        if (mode != Forwarding.DIRECT) {
+        if (!mode.returnsDirectly()) {
             Optional<Verdict.Departure> reply = reply();
             if (reply.filter(this::reachesClient).isEmpty()) {
                 return Optional.of("with %s the reply to %s leaves as %s".formatted(mode, syn, reply));

@@ -20,6 +20,7 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.net.TunnelType;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.SwitchPort;
@@ -117,7 +118,7 @@ final class SimTopology {
 
     /** Returns the listener's port. It differs from the members' unless the pool may use direct server return. */
     int vipPort() {
-        return plan.modes().contains(Forwarding.DIRECT) ? MEMBER_PORT : 80;
+        return plan.modes().contains(Forwarding.DIRECT) || plan.hasTunnels() ? MEMBER_PORT : 80;
     }
 
     String segmentOf(int host) {
@@ -150,7 +151,7 @@ final class SimTopology {
         return number(node) <= LOW_NODES ? address(network, 10 + number(node)) : address(network, 256 + number(node));
     }
 
-    private static Ipv4Address gateway(NodeId node, String network) {
+    static Ipv4Address gateway(NodeId node, String network) {
         return address(network, number(node) <= LOW_NODES ? 250 - number(node) : 512 + number(node));
     }
 
@@ -187,6 +188,9 @@ final class SimTopology {
             }
         }
         ports.put(SimVipProbe.PORT.name(), SimVipProbe.PORT);
+        if (plan.hasTunnels()) {
+            ports.put(TunnelType.VXLAN.port(), new SwitchPort(98, TunnelType.VXLAN.port(), new MacAddress(98)));
+        }
         return ports;
     }
 
@@ -224,10 +228,18 @@ final class SimTopology {
         for (int host = 1; host <= settings.members(); host++) {
             commands.add(createMember(host, 1));
         }
+        if (acceptsOverflow()) {
+            commands.add(OverflowChecks.loadBalancer(vip));
+        }
         commands.add(new Command.CreateListener(
                 POOL,
                 listener(LISTENER, vip).withWhenEmpty(settings.whenEmpty()).withConnectionRate(plan.connectionRate())));
         return commands;
+    }
+
+    /** Returns true if another cluster may send traffic for the first VIP. */
+    boolean acceptsOverflow() {
+        return plan.hasTunnels() && settings.kind() == WorldSettings.Kind.CONNECTIONS;
     }
 
     Pool pool(String name) {
@@ -265,6 +277,7 @@ final class SimTopology {
         return ListenerBuilder.builder()
                 .name(name)
                 .vip(vip)
+                .loadBalancer(Optional.of(POOL).filter(_ -> acceptsOverflow() && vip.equals(this.vip)))
                 .traffic(Traffic.port(Protocol.TCP, vipPort()))
                 .hash(HashFields.FIVE_TUPLE)
                 .affinity(Affinity.SLOT)

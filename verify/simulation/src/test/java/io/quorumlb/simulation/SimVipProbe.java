@@ -9,21 +9,24 @@ import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.simulated.ovs.Packet;
+import io.quorumlb.simulated.ovs.SimulatedConntrack;
 import io.quorumlb.simulated.ovs.Verdict;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Sends the packets of a probe of a direct pool's VIPs through the flows of the simulated switches. */
+/** Sends the packets of a probe of a pool's VIPs through the flows of the simulated switches. */
 final class SimVipProbe {
     /** The probe port of every node. */
     static final SwitchPort PORT = new SwitchPort(99, ProbeNetwork.INTERFACE, MacAddress.parse("02:51:55:00:00:01"));
 
     private static final int SOURCE_PORT = 40_000;
+    private static final int SYN_ACK = 0x12;
 
     private final World world;
     private final SimNode node;
     private final ProbeTarget target;
     private final MacAddress member;
+    private final SimulatedConntrack conntrack = new SimulatedConntrack();
 
     /**
      * Creates the probe.
@@ -60,13 +63,21 @@ final class SimVipProbe {
         IpAddress host = target.at(vip).source();
         int port = target.destination().port();
         return send(node, Packet.tcp(PORT.number(), PORT.mac(), PORT.mac(), host, SOURCE_PORT, vip.standIn(), port))
-                .filter(out -> out.packet().destinationMac().equals(member)
-                        && out.packet().destination().equals(vip.address()))
+                .filter(out ->
+                        isForMember(out.packet()) && out.packet().destination().equals(vip.address()))
                 .flatMap(this::reply)
                 .filter(back -> back.port() == PORT.number()
                         && back.packet().source().equals(vip.standIn())
                         && back.packet().destination().equals(host))
                 .isPresent();
+    }
+
+    private boolean isForMember(Packet packet) {
+        boolean routed =
+                world.topology.isRouted(SimTopology.host(target.key().ipv4().orElseThrow()));
+        return packet.destinationMac().equals(routed ? SimTopology.ROUTER_MAC : member)
+                && (!packet.isTunnelled()
+                        || packet.address(Field.TUN_DST).equals(target.key().address()));
     }
 
     /** The member replies to a node that answers ARP for the probe's source, which may have to relay the reply. */
@@ -82,23 +93,30 @@ final class SimVipProbe {
                 Optional<Verdict.Departure> first = send(
                         holder,
                         Packet.tcp(
-                                request.port(),
-                                member,
-                                mac.get(),
-                                sent.destination(),
-                                sent.destinationPort(),
-                                sent.source(),
-                                SOURCE_PORT));
+                                        request.port(),
+                                        sent.destinationMac(),
+                                        mac.get(),
+                                        sent.destination(),
+                                        sent.destinationPort(),
+                                        sent.source(),
+                                        SOURCE_PORT)
+                                .with(Field.TCP_FLAGS, SYN_ACK));
                 return holder == node
                         ? first
-                        : first.flatMap(relayed -> send(node, relayed.packet().with(Field.IN_PORT, request.port())));
+                        : first.flatMap(relayed -> send(
+                                node,
+                                relayed.packet()
+                                        .with(Field.IN_PORT, request.port())
+                                        .with(Field.TCP_FLAGS, SYN_ACK)));
             }
         }
         return Optional.empty();
     }
 
-    private static Optional<Verdict.Departure> send(SimNode at, Packet packet) {
-        return at.ovs.forwards() && at.ovs.trace(packet) instanceof Verdict.Sent sent
+    private Optional<Verdict.Departure> send(SimNode at, Packet packet) {
+        return at.ovs.forwards()
+                        && at.ovs.trace(packet, at == node ? conntrack : new SimulatedConntrack())
+                                instanceof Verdict.Sent sent
                 ? Optional.of(sent.first())
                 : Optional.empty();
     }

@@ -60,7 +60,7 @@ final class Simulate {
             System.err.println("invalid arguments: " + e.getMessage());
         }
         System.err.println(
-                "usage: simulate (SEED [--clients api] [--transcript brief] | (--seeds COUNT | --minutes M) [--from SEED] [--reports N]) [--nodes N] [--profile any|connections|power-loss|weights|checks|large] [--planted FAULT]");
+                "usage: simulate (SEED [--clients api] [--transcript brief] | (--seeds COUNT | --minutes M) [--from SEED] [--reports N]) [--nodes N] [--profile any|connections|tunnels|power-loss|weights|checks|large] [--planted FAULT]");
         System.err.println("       simulate --load NODES,... [--voters N]");
         return 64;
     }
@@ -85,13 +85,14 @@ final class Simulate {
         return switch (options.getOrDefault("--profile", "any")) {
             case "any" -> WorldSettings.drawn(seed, nodes);
             case "connections" -> WorldSettings.withConnections(seed, nodes);
+            case "tunnels" -> WorldSettings.withTunnels(seed, nodes);
             case "power-loss" -> WorldSettings.withPowerLosses(seed, nodes);
             case "weights" -> WorldSettings.withReportedWeights(seed, nodes);
             case "checks" -> WorldSettings.withOtherChecks(seed, nodes);
             case "large" -> WorldSettings.withNonVoters(seed, nodes);
             default ->
                 throw new IllegalArgumentException(
-                        "--profile must be any, connections, power-loss, weights, checks or large");
+                        "--profile must be any, connections, tunnels, power-loss, weights, checks or large");
         };
     }
 

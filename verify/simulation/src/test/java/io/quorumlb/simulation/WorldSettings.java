@@ -411,4 +411,30 @@ record WorldSettings(
                 Duration.ofMillis(200),
                 Duration.ofSeconds(3));
     }
+
+    /** Returns a world with tunnels: of kind {@link Kind#CONNECTIONS} with overflow for odd seeds, of any kind otherwise. */
+    static WorldSettings withTunnels(long seed, int nodes) {
+        WorldSettings usual = seed % 2 == 0 ? drawn(seed, nodes) : withConnections(seed, nodes);
+        return new WorldSettings(
+                usual.seed,
+                usual.nodes,
+                usual.members,
+                usual.algorithm,
+                usual.slots,
+                usual.monitor,
+                usual.guards,
+                usual.tick,
+                usual.electionMin,
+                usual.electionMax,
+                usual.faults,
+                usual.kind,
+                usual.whenEmpty,
+                usual.minEligible,
+                0,
+                usual.oldLevel,
+                usual.load,
+                NetworkPlan.drawnWithTunnels(new SeededRandom(seed).fork("tunnels")),
+                usual.voters,
+                usual.syncMax);
+    }
 }

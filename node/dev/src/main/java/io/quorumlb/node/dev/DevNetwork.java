@@ -8,6 +8,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.ProbeNetwork;
+import io.quorumlb.net.TunnelType;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.NetworkView;
@@ -68,6 +69,10 @@ final class DevNetwork {
         this.ports = ports;
         attach(UPLINK);
         ports.accept(new SwitchPort(PROBE_PORT, ProbeNetwork.INTERFACE, new MacAddress(LOCAL_MACS)));
+        int tunnelPort = PROBE_PORT;
+        for (TunnelType type : TunnelType.values()) {
+            ports.accept(new SwitchPort(++tunnelPort, type.port(), new MacAddress(LOCAL_MACS)));
+        }
     }
 
     /** Returns the next hops of both address families. */

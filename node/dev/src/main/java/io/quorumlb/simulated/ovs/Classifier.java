@@ -260,6 +260,9 @@ final class Classifier {
                     case Action.Push(Field field) -> stack.push(readField(fields, field));
                     case Action.Pop(Field field) -> writeField(fields, field, stack.pop());
                     case Action.Encap(Action.Header header) -> Encapsulation.add(header, fields);
+                    // Simulated packets have no payload.
+                    case Action.CheckLarger(int _, Field register, int bit) ->
+                        write(fields, FieldIndex.of(register), 0, 1L << bit);
                     case Action.Decap _ -> Encapsulation.remove(fields);
                     case Action.ConntrackClear _ -> SimulatedConntrack.clear(fields);
                     case Action.Conntrack track -> track(track, fields, actions.subList(i + 1, actions.size()));

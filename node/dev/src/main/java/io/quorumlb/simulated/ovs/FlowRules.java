@@ -66,6 +66,7 @@ public final class FlowRules {
                     Action.Learn _,
                     Action.Clone _,
                     Action.Encap _,
+                    Action.CheckLarger _,
                     Action.Decap _,
                     Action.Conntrack _,
                     Action.ConntrackClear _ -> true;
@@ -90,6 +91,9 @@ public final class FlowRules {
                     REG6,
                     REG7,
                     PKT_MARK,
+                    TUN_ID,
+                    TUN_SRC,
+                    TUN_DST,
                     REG12,
                     REG13,
                     REG14,

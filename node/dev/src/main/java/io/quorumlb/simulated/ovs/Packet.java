@@ -293,4 +293,9 @@ public final class Packet {
                         + (field.bits() > Long.SIZE ? address(field) : "0x" + Long.toHexString(get(field))))
                 .collect(Collectors.joining(",", "packet(", ")"));
     }
+
+    /** Returns true if the packet is inside a tunnel. The tunnel fields then hold its outer addresses. */
+    public boolean isTunnelled() {
+        return get(Field.TUN_DST) != 0;
+    }
 }

@@ -419,7 +419,8 @@ public final class SimulatedSwitch implements Datapath {
     private Verdict forward(
             Packet packet, Classifier.Observer observer, Optional<SimulatedConntrack> conntrack, Consumer<Packet> end) {
         return running
-                ? classifier().forward(packet, observer, conntrack, end)
+                ? new SimulatedTunnels(ports, outer -> classifier().forward(outer, observer, conntrack, _ -> {}))
+                        .forward(packet, inner -> classifier().forward(inner, observer, conntrack, end))
                 : new Verdict.Dropped(0, Verdict.Cause.NO_SWITCH, List.of());
     }
 

@@ -3,6 +3,7 @@ package io.quorumlb.node.setup;
 import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.NetworkInterfaces;
+import io.quorumlb.net.TunnelType;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -41,6 +43,7 @@ public final class NetworkReconciler implements AutoCloseable {
     private final Path switchProcess;
     private final Supplier<ConntrackTimeouts> timeouts;
     private final ZoneTimeouts zoneTimeouts;
+    private final TunnelPorts tunnelPorts;
     private final UserspaceIngressGuard guard;
     private final AtomicLong fastUntil = new AtomicLong(System.nanoTime());
     private final Thread thread = Thread.ofVirtual().name("network-care").unstarted(this::run);
@@ -53,8 +56,13 @@ public final class NetworkReconciler implements AutoCloseable {
     /** The PID of the switch whose version is known to be in its database. */
     private String recordedPid = "";
 
-    private NetworkReconciler(NetworkSettings settings, ConntrackZones zones, Supplier<ConntrackTimeouts> timeouts) {
+    private NetworkReconciler(
+            NetworkSettings settings,
+            ConntrackZones zones,
+            Supplier<ConntrackTimeouts> timeouts,
+            Supplier<SortedSet<TunnelType>> missingTunnels) {
         this.timeouts = timeouts;
+        this.tunnelPorts = new TunnelPorts(settings, missingTunnels);
         this.zoneTimeouts = new ZoneTimeouts(settings, zones, timeouts);
         this.settings = settings;
         this.switchProcess = settings.rundir().resolve("ovs-vswitchd.pid");
@@ -66,10 +74,14 @@ public final class NetworkReconciler implements AutoCloseable {
      *
      * @param zones the node's conntrack zones
      * @param timeouts supplies the timeouts that the pools require
+     * @param missingTunnels supplies the required tunnel types for which the switch has no port
      */
     public static NetworkReconciler start(
-            NetworkSettings settings, ConntrackZones zones, Supplier<ConntrackTimeouts> timeouts) {
-        var reconciler = new NetworkReconciler(settings, zones, timeouts);
+            NetworkSettings settings,
+            ConntrackZones zones,
+            Supplier<ConntrackTimeouts> timeouts,
+            Supplier<SortedSet<TunnelType>> missingTunnels) {
+        var reconciler = new NetworkReconciler(settings, zones, timeouts, missingTunnels);
         reconciler.thread.start();
         return reconciler;
     }
@@ -82,9 +94,11 @@ public final class NetworkReconciler implements AutoCloseable {
 
     /**
      * Brings the zones' timeouts up to date before flows are installed, because an entry keeps the timeouts with which
-     * it was created. Blocks only if the timeouts or the switch process have changed. Thread-safe.
+     * it was created. Also adds new tunnel ports. Blocks only if these, the timeouts or the switch process have changed.
+     * Thread-safe.
      */
-    public void updateZoneTimeouts() {
+    public void beforeInstall() {
+        tunnelPorts.addNew();
         if (settings.datapathType() == DatapathType.NETDEV) {
             zoneTimeouts.update();
         }
@@ -122,6 +136,7 @@ public final class NetworkReconciler implements AutoCloseable {
             // Also without setup: an operator who manages the bridge only has to add the port.
             ensure(ProbePort.NAME, ProbePort::drift, ProbePort::repair);
         }
+        tunnelPorts.repair();
         for (SharedLink link : settings.shared()) {
             ensure(link.interfaceName(), () -> drift(link), () -> repair(link));
             if (sharedSetUp.contains(link)) {

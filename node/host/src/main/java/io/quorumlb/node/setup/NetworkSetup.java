@@ -6,6 +6,7 @@ import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.Offload;
 import io.quorumlb.linux.ReceiveBuffers;
 import io.quorumlb.net.InterfacePrefix;
+import io.quorumlb.net.TunnelType;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.PortType;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Creates or removes the host network that a node needs. Idempotent: each task runs only if its check fails, so an
@@ -131,6 +133,8 @@ public final class NetworkSetup {
         settings.links().forEach(link -> desired.add(link.interfaceName()));
         settings.shared().forEach(link -> desired.add(link.switchEnd()));
         desired.add(ProbePort.NAME);
+        // The controller adds these on demand.
+        Stream.of(TunnelType.values()).map(TunnelType::port).forEach(desired::add);
         List<SetupTask> tasks = new ArrayList<>(new UndoTasks(settings, configuration).ports(desired));
         if (settings.datapathType() == DatapathType.NETDEV
                 && settings.portType() == PortType.AF_PACKET

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -43,7 +44,8 @@ class ConntrackSysctlsTest {
             try (var _ = NetworkReconciler.start(
                     settings,
                     new ConntrackZones.ByPoolId(),
-                    () -> new ConntrackTimeouts(Duration.ofHours(3), Duration.ofSeconds(90)))) {
+                    () -> new ConntrackTimeouts(Duration.ofHours(3), Duration.ofSeconds(90)),
+                    TreeSet::new)) {
                 assertEquals(-1, System.in.read());
             }
         }

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /** A process that runs setup, the reconciler and filter changes inside a namespace, one command per line. */
 final class SharedLinkAgent implements AutoCloseable {
@@ -99,7 +100,8 @@ final class SharedLinkAgent implements AutoCloseable {
             case "check" -> Optional.of(setup.check() == 0 ? "complete" : "pending");
             case "undo" -> Optional.of(setup.undo() == 0 ? "unchanged" : "changed");
             case "reconcile" -> {
-                NetworkReconciler.start(settings, new ConntrackZones.ByPoolId(), () -> ConntrackTimeouts.NONE)
+                NetworkReconciler.start(
+                                settings, new ConntrackZones.ByPoolId(), () -> ConntrackTimeouts.NONE, TreeSet::new)
                         .pollFaster();
                 yield Optional.empty();
             }

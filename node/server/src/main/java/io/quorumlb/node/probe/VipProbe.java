@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Probes a member of a direct pool at all VIPs of the pool concurrently. The member passes if every VIP does.
+ * Probes a member of a direct or tunnel pool at all its VIPs concurrently. The member passes if every VIP does.
  *
  * <p>Silence has three possible causes: the member is dead, it lacks the VIP, or this node's switch does not forward. A
  * probe that has no result after half its timeout therefore tests the switch, the member's own address and the VIP.

@@ -24,6 +24,7 @@ import io.quorumlb.node.announce.NoAnnouncer;
 import io.quorumlb.node.api.ApiServer;
 import io.quorumlb.node.api.write.FencedLog;
 import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.node.core.forwarding.TunnelIntents;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.query.RequiredTimeouts;
@@ -160,7 +161,8 @@ public final class Node {
         try (var reconciler = NetworkReconciler.start(
                         configuration.network(),
                         configuration.dataplane().conntrackZones(),
-                        () -> RequiredTimeouts.of(controller.state().cluster()));
+                        () -> RequiredTimeouts.of(controller.state().cluster()),
+                        () -> TunnelIntents.missingPorts(controller.state()));
                 var access = ClientAccess.open(
                         configuration.access(),
                         settings.self(),
@@ -187,7 +189,7 @@ public final class Node {
                                     controller.deliver(new NodeEvent.SwitchLost(reason));
                                 }),
                                 () -> controller.state().intent())
-                        .beforeInstall(reconciler::updateZoneTimeouts)
+                        .beforeInstall(reconciler::beforeInstall)
                         .markedBy(marks);
                 var _ = DatabaseClient.open(
                         configuration.ovs().rundir().resolve("db.sock"),

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.ownership.VipOwner;
+import io.quorumlb.consensus.wire.TunnelCodec;
 import io.quorumlb.consensus.wire.WireEnum;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.net.IpAddress;
@@ -83,6 +84,9 @@ public final class TraceCodec {
         trace.traced().ifPresent(path -> message.setFound(toWire(path)));
         trace.traced().or(trace::predicted).ifPresent(path -> {
             addNames(path, model, message);
+            if (message.getForwarding() == Forwarding.FORWARDING_TUNNEL) {
+                model.pool(message.getPool()).ifPresent(pool -> message.setTunnel(TunnelCodec.toWire(pool.tunnel())));
+            }
             if (message.getForwarding() == Forwarding.FORWARDING_SOURCE_NAT) {
                 path.member()
                         .ifPresent(id -> model.members()

@@ -108,6 +108,8 @@ class TenantTest {
             HoldMember      | pool: 'ours' member: 'guest' held_as: HELD_AS_DOWN duration_millis: 9000       | members[ours/guest]
             CreateMember    | member {pool: 'theirs' name: 'x' segment: 'lan' address: '10.20.0.9:80' OWN}   | members[theirs/x]
             CreateMember    | member {pool: 'ours' name: 'x' segment: 'lan' address: '10.20.0.9:80' static_mac: '02:00:00:00:00:01' OWN} | static MAC
+            CreatePool | pool {name: 'x' forwarding: FORWARDING_TUNNEL monitor {type: MONITOR_TYPE_TCP} OWN} | tunnel
+            CreateLoadBalancer | load_balancer {name: 'x' vip: '198.51.100.9' overflow {senders: '10.1.0.1'} OWN} | overflow
             Undo            | revision: 1                                                      | requires role operator
             LinearizableRead | backup {}                                                       | requires role admin
             """)

@@ -30,8 +30,11 @@ class ManifestReferenceTest {
             prefixLists: [{name: office}]
             """;
 
-    private final ProtoComments comments =
-            new ProtoComments("quorumlb/v1/model.proto", "quorumlb/v1/prefix_list.proto", "quorumlb/v1/site.proto");
+    private final ProtoComments comments = new ProtoComments(
+            "quorumlb/v1/model.proto",
+            "quorumlb/v1/prefix_list.proto",
+            "quorumlb/v1/site.proto",
+            "quorumlb/v1/tunnel.proto");
 
     ManifestReferenceTest() throws IOException {}
 

@@ -17,6 +17,7 @@ import io.quorumlb.verify.bench.KernelBenchIntent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -37,7 +38,7 @@ public final class ExportPipelines {
                 Stream.of(ConntrackSysctl.values())
                         .map(sysctl -> sysctl.key() + "=" + sysctl.usual())
                         .toList());
-        for (Forwarding mode : Forwarding.values()) {
+        for (Forwarding mode : List.of(Forwarding.NAT, Forwarding.SOURCE_NAT, Forwarding.DIRECT)) {
             for (SlotFunction function : SlotFunction.values()) {
                 SwitchIntent intent = KernelBenchIntent.of(mode).withSlotFunction(function);
                 String name = (mode.name() + "-" + function.name()).toLowerCase(Locale.ROOT);

@@ -71,7 +71,7 @@ final class StormIT {
         List<String> served = Files.readAllLines(history("product")).stream()
                 .filter(line -> line.contains("\"outcome\":\"OK\""))
                 .toList();
-        for (String mode : List.of("nat", "source_nat", "direct")) {
+        for (String mode : List.of("nat", "source_nat", "direct", "tunnel")) {
             for (String listener : List.of("storm-" + mode + "-tcp", "storm-" + mode + "-udp")) {
                 assertTrue(served.stream().anyMatch(line -> line.contains(listener)), listener + " never served");
             }

@@ -39,7 +39,7 @@ final class StormOptionsTest {
             --seed         | --seed needs a value
             --seed x       | --seed is 'x', must be a whole number from 0
             --minutes 0    | --minutes is '0', must be a whole number from 1 to 120
-            --modes tunnel | --modes is 'tunnel', must be one of nat, source_nat, direct
+            --modes proxy | --modes is 'proxy', must be one of nat, source_nat, direct, tunnel
             --modes nat    | the flat layout does not support the mode nat
             --layout bgp   | the lab has the flat layout; recreate it: make down up LAYOUT=bgp
             5              | unknown option '5'

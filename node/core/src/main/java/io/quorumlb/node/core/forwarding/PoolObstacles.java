@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.core.state.NodeState;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,8 +20,17 @@ public final class PoolObstacles {
     private PoolObstacles() {}
 
     /** Returns one message for each such pool that has a listener, by pool ID. */
-    public static SortedMap<Integer, String> of(NodeSettings settings, Model model) {
+    public static SortedMap<Integer, String> of(NodeState state) {
+        NodeSettings settings = state.settings();
+        Model model = state.cluster().model();
         SortedMap<Integer, String> obstacles = new TreeMap<>();
+        for (Pool pool : model.pools().values()) {
+            if (pool.forwarding() == Forwarding.TUNNEL
+                    && !model.listenersReaching(pool.id()).isEmpty()) {
+                TunnelIntents.obstacle(state, pool.tunnel().type())
+                        .ifPresent(reason -> add(obstacles, List.of(pool), reason));
+            }
+        }
         for (Segment segment : model.segments().values()) {
             Attachment link = settings.segments().get(segment.name());
             if (link == null) {
@@ -33,6 +43,11 @@ public final class PoolObstacles {
                             obstacles,
                             poolsIn(model, segment, network, Forwarding.SOURCE_NAT),
                             "source NAT needs a gateway address of this node in segment %s (%s)"
+                                    .formatted(segment.name(), network.prefix()));
+                    add(
+                            obstacles,
+                            poolsIn(model, segment, network, Forwarding.TUNNEL),
+                            "its tunnel needs a gateway address of this node in segment %s (%s)"
                                     .formatted(segment.name(), network.prefix()));
                 }
                 if (link.shared()) {

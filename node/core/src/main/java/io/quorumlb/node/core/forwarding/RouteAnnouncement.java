@@ -2,7 +2,6 @@ package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -28,7 +27,6 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -209,9 +207,9 @@ public final class RouteAnnouncement {
             vips.addAll(step.datapath.quarantine().vips());
             vips.removeAll(disabled);
             Optional<String> obstacle = withholdObstructed(new VipObstacles(step.state(), verified), vips);
-            SortedMap<IpAddress, Segment> ownedVips = step.log.cluster().model().ownedVips();
+            Model model = step.log.cluster().model();
             SortedSet<IpAddress> owned = new TreeSet<>(vips);
-            owned.retainAll(ownedVips.keySet());
+            owned.removeIf(model::needsRoute);
             vips.removeAll(owned);
             if (filling) {
                 // It takes no more VIPs. The leader moves the ones that it has if the transfer takes long.
@@ -232,7 +230,7 @@ public final class RouteAnnouncement {
             } else if (verified.listeners().isEmpty()) {
                 setDesired(step, Desired.WITHDRAW, vips, "no listener is configured");
             } else if (!owned.isEmpty()
-                    && verified.listeners().stream().allMatch(listener -> ownedVips.containsKey(listener.vip()))) {
+                    && verified.listeners().stream().noneMatch(listener -> model.needsRoute(listener.vip()))) {
                 setDesired(step, Desired.WITHDRAW, vips, "no VIP needs a route");
             } else if (step.announcement.desired() != Desired.UNDECIDED) {
                 // After a start, the previous process's routes stay while a pool is still waiting, for example for a
@@ -342,7 +340,7 @@ public final class RouteAnnouncement {
     /** An owned VIP needs the next hop only for the replies of a {@code nat} pool. */
     private static boolean needsNextHop(NodeState state, IpAddress vip) {
         Model model = state.cluster().model();
-        return model.ownedVips().containsKey(vip)
+        return !model.needsRoute(vip)
                 ? VipObstacles.hasNatReplies(state.cluster(), vip)
                 : state.settings().bgp();
     }

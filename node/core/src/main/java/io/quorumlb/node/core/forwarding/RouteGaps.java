@@ -42,7 +42,7 @@ final class RouteGaps {
             }
             // A node that announces nothing at all reports one reason for that.
             if (!withheld.isEmpty() && (exports.announced() || !owned.isEmpty())) {
-                String reason = cluster.model().ownedVips().keySet().containsAll(withheld)
+                String reason = withheld.stream().noneMatch(cluster.model()::needsRoute)
                         ? "the node is not ready to forward "
                         : settings.bgp()
                                 ? "the node is not ready to announce "

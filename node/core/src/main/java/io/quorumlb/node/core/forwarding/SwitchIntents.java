@@ -289,6 +289,7 @@ public final class SwitchIntents {
                 step.datapath.parts().filters(),
                 step.datapath.parts().fragments(),
                 VipProbePaths.desired(step, snapshot, segments),
+                TunnelIntents.desired(step, snapshot, segments),
                 ReplicationPaths.desired(step, segments)));
     }
 

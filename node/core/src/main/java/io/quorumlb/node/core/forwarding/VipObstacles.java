@@ -29,7 +29,7 @@ public final class VipObstacles {
         this.state = state;
         this.model = state.cluster().model();
         this.verified = verified;
-        this.byPool = PoolObstacles.of(state.settings(), model);
+        this.byPool = PoolObstacles.of(state);
     }
 
     /** Returns the first obstacle for a VIP; empty if there is none. */
@@ -38,6 +38,11 @@ public final class VipObstacles {
     }
 
     private Optional<String> checkArrival(IpAddress vip) {
+        if (model.foreignVips().contains(vip)) {
+            return verified.tunnels()
+                    .map(tunnels -> tunnels.accepted().get(vip))
+                    .flatMap(senders -> TunnelIntents.obstacle(state, senders.type()));
+        }
         boolean owned = model.ownedVips().containsKey(vip);
         if (!owned && !state.settings().bgp()) {
             return Optional.of(describeMissingBgp(vip));
@@ -72,9 +77,7 @@ public final class VipObstacles {
 
     /** The other modes can reply without the next hop. {@link RouteAnnouncement} checks it for all routes. */
     private Optional<String> checkNatReplies(IpAddress vip) {
-        return model.ownedVips().containsKey(vip)
-                        && verified.nextHop(vip.family()).isEmpty()
-                        && hasNatReplies(state.cluster(), vip)
+        return !model.needsRoute(vip) && verified.nextHop(vip.family()).isEmpty() && hasNatReplies(state.cluster(), vip)
                 ? Optional.of("the replies for VIP %s need a resolved %s next hop".formatted(vip, vip.family()))
                 : Optional.empty();
     }
@@ -113,8 +116,7 @@ public final class VipObstacles {
         Model model = state.cluster().model();
         return model.listeners().values().stream()
                 .map(Listener::vip)
-                .filter(vip -> !model.ownedVips().containsKey(vip)
-                        && !model.disabledVips().contains(vip))
+                .filter(vip -> model.needsRoute(vip) && !model.disabledVips().contains(vip))
                 .findFirst()
                 .map(VipObstacles::describeMissingBgp);
     }

@@ -5,7 +5,9 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.node.core.state.StepContext;
@@ -43,12 +45,19 @@ public final class VipProbePaths {
         Model model = step.log.cluster().model();
         SortedSet<VipProbes.Path> paths = new TreeSet<>();
         for (Pool pool : model.pools().values()) {
+            if (pool.forwarding() != Forwarding.DIRECT) {
+                continue;
+            }
             SortedSet<IpAddress> vips = vips(step.log.cluster(), pool);
             for (Member member : vips.isEmpty() ? List.<Member>of() : model.presentMembersOf(pool.id())) {
                 model.segments()
                         .find(member.segmentId())
                         .ifPresent(segment -> Optional.ofNullable(segments.get(segment.name()))
-                                .flatMap(attached -> source(step, segment, attached.port(), member))
+                                .flatMap(attached -> source(
+                                        step,
+                                        segment,
+                                        attached.port(),
+                                        member.key().address().family()))
                                 .ifPresent(source -> mac(step, segment, member)
                                         .ifPresent(mac -> vips.forEach(vip ->
                                                 paths.add(new VipProbes.Path(segment.name(), mac, vip, source))))));
@@ -76,8 +85,8 @@ public final class VipProbePaths {
      * Returns the source address on the wire: the node's own gateway address. Without one, a dedicated link uses the
      * host's address; on a shared link the replies to that address would bypass the switch.
      */
-    public static Optional<IpAddress> source(StepContext step, Segment segment, Port port, Member member) {
-        return segment.network(member.key().address().family())
+    public static Optional<IpAddress> source(StepContext step, Segment segment, Port port, IpFamily family) {
+        return segment.network(family)
                 .flatMap(network -> Optional.ofNullable(network.gateways().get(step.settings.self()))
                         .or(() -> port.addresses().stream()
                                 .filter(address ->
@@ -85,11 +94,11 @@ public final class VipProbePaths {
                                 .findFirst()));
     }
 
-    /** Returns a member's MAC address. A restarted controller uses the installed one until it has resolved it again. */
+    /** Returns the MAC address of a member or its router. A restarted controller uses the installed one at first. */
     public static Optional<MacAddress> mac(StepContext step, Segment segment, Member member) {
         return Optional.ofNullable(step.settings.segments().get(segment.name()))
                 .flatMap(attachment -> step.neighbours.mac(
-                        attachment.interfaceName(), member.key().address()))
+                        attachment.interfaceName(), segment.nextHop(member.key().address())))
                 .or(() -> Stream.ofNullable(step.datapath.serving().get(member.poolId()))
                         .flatMap(pool -> pool.members().stream())
                         .filter(served -> served.id() == member.id())

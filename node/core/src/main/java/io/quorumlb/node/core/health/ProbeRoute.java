@@ -4,6 +4,7 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.ProbeNetwork;
@@ -17,6 +18,9 @@ import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.Port;
+import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.TunnelProbeFlows;
+import io.quorumlb.ovs.pipeline.Tunnels;
 import io.quorumlb.ovs.pipeline.VipProbeFlows;
 import io.quorumlb.ovs.pipeline.VipProbes;
 import java.util.ArrayList;
@@ -84,11 +88,12 @@ record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
             Member member,
             MacAddress mac,
             SortedSet<IpAddress> vips) {
+        Forwarding mode = step.log.cluster().model().forwardingOf(member.poolId());
         if (!snapshot.ports().containsKey(ProbeNetwork.INTERFACE)) {
             return blocked(
                     step,
-                    "the switch has no port %s, which the health checks of direct pools need: run 'lbnode setup'"
-                            .formatted(ProbeNetwork.INTERFACE));
+                    "the switch has no port %s, which the health checks of %s pools need: run 'lbnode setup'"
+                            .formatted(ProbeNetwork.INTERFACE, mode.label()));
         }
         Optional<Attachment> attachment =
                 Optional.ofNullable(step.settings.segments().get(segment.name()));
@@ -96,26 +101,35 @@ record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
         if (port.isEmpty()) {
             return Optional.empty();
         }
-        Optional<IpAddress> source = VipProbePaths.source(step, segment, port.get(), member);
-        if (source.isEmpty()) {
-            return blocked(
-                    step,
-                    "segment %s has no %s gateway address for this node, which the health checks of direct pools need on a shared link: add one with 'lbctl segment set'"
-                            .formatted(
-                                    segment.name(),
-                                    member.key().address().family().label()));
-        }
-        if (!AddressRedirects.reachesSwitch(step.network.view(), attachment.orElseThrow(), source.get())) {
-            // The replies would go to the host's network stack, which does not have the address.
-            return Optional.empty();
-        }
         List<ProbeTarget.Vip> found = new ArrayList<>();
         for (IpAddress vip : vips) {
-            VipProbeFlows.installedStandIn(
-                            snapshot, port.get(), new VipProbes.Path(segment.name(), mac, vip, source.get()))
-                    .ifPresent(standIn -> found.add(new ProbeTarget.Vip(vip, standIn)));
+            Optional<IpAddress> source = VipProbePaths.source(step, segment, port.get(), vip.family());
+            if (source.isEmpty()) {
+                return blocked(
+                        step,
+                        "segment %s has no %s gateway address for this node, which the health checks of %s pools need on a shared link: add one with 'lbctl segment set'"
+                                .formatted(segment.name(), vip.family().label(), mode.label()));
+            }
+            if (!AddressRedirects.reachesSwitch(step.network.view(), attachment.orElseThrow(), source.get())) {
+                // The replies would go to the host's network stack, which does not have the address.
+                return Optional.empty();
+            }
+            Optional<IpAddress> installed = mode == Forwarding.TUNNEL
+                    ? inTunnel(step, snapshot, new Tunnels.Probe(member.id(), vip, source.get()))
+                    : VipProbeFlows.installedStandIn(
+                            snapshot, port.get(), new VipProbes.Path(segment.name(), mac, vip, source.get()));
+            installed.ifPresent(standIn -> found.add(new ProbeTarget.Vip(vip, standIn)));
         }
         return found.size() == vips.size() ? Optional.of(found) : Optional.empty();
+    }
+
+    private static Optional<IpAddress> inTunnel(StepContext step, SwitchSnapshot snapshot, Tunnels.Probe probe) {
+        return step.datapath
+                .compared()
+                .or(step.datapath::verified)
+                .flatMap(SwitchIntent::tunnels)
+                .flatMap(tunnels ->
+                        TunnelProbeFlows.installedStandIn(snapshot, step.settings.conntrackZones(), tunnels, probe));
     }
 
     private static Optional<List<ProbeTarget.Vip>> blocked(StepContext step, String reason) {

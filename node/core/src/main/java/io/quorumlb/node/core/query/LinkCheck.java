@@ -5,7 +5,6 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
-import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeState;
@@ -52,7 +51,8 @@ public final class LinkCheck {
         Model model = state.cluster().model();
         return state.settings().segments().keySet().stream()
                         .anyMatch(segment -> KnownHosts.sharing(state, segment).isPresent())
-                || model.pools().values().stream().anyMatch(pool -> pool.forwarding() == Forwarding.DIRECT);
+                || model.pools().values().stream()
+                        .anyMatch(pool -> pool.forwarding().returnsDirectly());
     }
 
     private Optional<Conflict> checkSegments() {
@@ -141,15 +141,16 @@ public final class LinkCheck {
                                         ("pool '%s' has forwarding nat, but member '%s' is in segment '%s', which is a shared link on node '%s',"
                                                         + " where the switch does not receive the member's replies: give the pool forwarding source_nat or direct")
                                                 .formatted(pool.name(), member.name(), segment.name(), node)));
-            case DIRECT ->
+            case DIRECT, TUNNEL ->
                 KnownHosts.node(state, member.key().address())
                         .map(node ->
-                                "member '%s/%s' (%s) is node '%s', but a member of a direct pool needs the VIP as a local address and a node must not have it: use forwarding source_nat"
+                                "member '%s/%s' (%s) is node '%s', but a member of a %s pool needs the VIP as a local address and a node must not have it: use forwarding source_nat"
                                         .formatted(
                                                 pool.name(),
                                                 member.name(),
                                                 member.key().address(),
-                                                node));
+                                                node,
+                                                pool.forwarding().label()));
             case SOURCE_NAT -> Optional.empty();
         };
     }

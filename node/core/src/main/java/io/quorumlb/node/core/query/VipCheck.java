@@ -49,7 +49,7 @@ public final class VipCheck {
                 || state.gossip().peers().values().stream()
                         .flatMap(peer -> peer.report().stream())
                         .anyMatch(report -> !report.routes().withoutBgp());
-        if (bgp || model.segmentOf(vip).isPresent()) {
+        if (bgp || model.segmentOf(vip).isPresent() || model.foreignVips().contains(vip)) {
             return Optional.empty();
         }
         String prefixes =

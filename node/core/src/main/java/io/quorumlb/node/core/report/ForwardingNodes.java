@@ -136,7 +136,7 @@ public final class ForwardingNodes {
     /** Returns why nodes do not export the VIP although they have its route, or run without BIRD; one message per cause. */
     List<String> exportProblems(IpAddress vip) {
         SortedMap<String, List<NodeId>> nodes = new TreeMap<>();
-        boolean needsRoute = !cluster.model().ownedVips().containsKey(vip);
+        boolean needsRoute = cluster.model().needsRoute(vip);
         reporters.forEach((node, reporter) -> reporter.report
                 .routes()
                 .gap(vip)

@@ -4,6 +4,7 @@ import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.node.core.forwarding.PoolObstacles;
 import io.quorumlb.node.core.forwarding.RouteAnnouncement;
+import io.quorumlb.node.core.forwarding.TunnelIntents;
 import io.quorumlb.node.core.forwarding.VipObstacles;
 import io.quorumlb.node.core.install.state.FlowDumpState;
 import io.quorumlb.node.core.install.state.SwitchState;
@@ -135,9 +136,8 @@ public final class NodeProblems {
                 FindingCode.ANNOUNCER, "route announcer: ", state.announcement().problem());
         messages.addAll(RouteAnnouncement.problems(state));
         VipObstacles.missingBgp(state).ifPresent(message -> add(FindingCode.VIP_NEEDS_BGP, message));
-        PoolObstacles.of(state.settings(), state.cluster().model())
-                .values()
-                .forEach(message -> add(FindingCode.POOL_NOT_FORWARDED, message));
+        TunnelIntents.overflowProblems(state).forEach(message -> add(FindingCode.POOL_NOT_FORWARDED, message));
+        PoolObstacles.of(state).values().forEach(message -> add(FindingCode.POOL_NOT_FORWARDED, message));
         state.announcement().report().exportProblems().forEach(message -> add(FindingCode.VIP_NOT_EXPORTED, message));
         state.gateways()
                 .vips()

@@ -2,8 +2,10 @@ package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Overflow;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.RetentionRules;
 import io.quorumlb.consensus.plan.Verdict;
@@ -92,6 +94,12 @@ public final class ServiceHealthEvaluator {
             reasons.add("its load balancer is disabled");
             return State.IDLE;
         }
+        if (overflow(listener)
+                .filter(overflow -> overflow.only() && overflow.senders().isEmpty())
+                .isPresent()) {
+            reasons.add("its load balancer serves only overflow and accepts no sender");
+            return State.IDLE;
+        }
         boolean selfDrained = pool.desired == 0
                 && cluster.model().presentMembersOf(listener.poolId()).stream().anyMatch(cluster::acceptsTraffic);
         if (!pool.hadMembers && !selfDrained) {
@@ -139,6 +147,16 @@ public final class ServiceHealthEvaluator {
         }
         State found = reasons.isEmpty() ? State.SERVING : State.DEGRADED;
         reasons.addAll(pool.kept);
+        overflow(listener)
+                .filter(overflow -> !overflow.senders().isEmpty())
+                .ifPresent(overflow -> reasons.add("%s overflow from %s%s"
+                        .formatted(
+                                overflow.only() ? "serves only" : "also serves",
+                                overflow.senders().first(),
+                                overflow.senders().size() > 1
+                                        ? " and %d more"
+                                                .formatted(overflow.senders().size() - 1)
+                                        : "")));
         return found;
     }
 
@@ -159,6 +177,10 @@ public final class ServiceHealthEvaluator {
             reasons.add("unreachable %s may still be forwarding".formatted(ForwardingNodes.names(forwarding.silent())));
         }
         return reasons;
+    }
+
+    private Optional<Overflow> overflow(Listener listener) {
+        return listener.loadBalancer().flatMap(cluster.model()::loadBalancer).map(LoadBalancer::overflow);
     }
 
     private boolean fallbackServes(Listener listener) {

@@ -4,6 +4,7 @@ import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.wire.LoadBalancerCodec;
+import io.quorumlb.consensus.wire.TunnelCodec;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.core.query.VipCheck;
@@ -51,7 +52,10 @@ public final class LoadBalancerCommands {
         return new Command.SetLoadBalancer(
                 Commands.requireName("name", request.getName()),
                 Commands.validated("state", () -> LoadBalancerCodec.state("state", request.getState())),
-                request.hasDescription() ? Optional.of(request.getDescription()) : Optional.empty());
+                request.hasDescription() ? Optional.of(request.getDescription()) : Optional.empty(),
+                request.hasOverflow()
+                        ? Optional.of(Commands.validated("overflow", () -> TunnelCodec.fromWire(request.getOverflow())))
+                        : Optional.empty());
     }
 
     /** Returns the VIPs of all load balancers, keyed by name. */

@@ -2,6 +2,7 @@ package io.quorumlb.node.api.write;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
@@ -45,6 +46,7 @@ public final class ForwardingWarnings {
         }
         found.warnings.addAll(FilterWarnings.between(found.before, found.after));
         found.findModeChanges();
+        found.findOverflowChanges();
         found.findListenerChanges();
         found.warnings.addAll(FormerPoolWarnings.between(state.cluster(), after));
         found.findUnpreparedMembers();
@@ -64,11 +66,37 @@ public final class ForwardingWarnings {
                 .flatMap(id -> after.listeners().find(id).stream())
                 .map(Listener::vip)
                 .distinct()
-                .filter(vip -> before.listenersOn(vip).isEmpty()
-                        && after.segmentOf(vip).isEmpty())
+                .filter(vip -> before.listenersOn(vip).isEmpty() && after.needsRoute(vip))
                 .forEach(vip -> warnings.add(
                         "VIP %s is outside every segment, so it needs BGP, but node %s has no 'announce' in node.yaml: choose an unused address inside a segment"
                                 .formatted(vip, self)));
+    }
+
+    private void findOverflowChanges() {
+        for (int id : after.loadBalancers().changedSince(before.loadBalancers())) {
+            LoadBalancer old = before.loadBalancers().get(id);
+            LoadBalancer now = after.loadBalancers().get(id);
+            if (old == null
+                    || now == null
+                    || before.listenersOfLoadBalancer(old.name()).isEmpty()) {
+                continue;
+            }
+            if (old.overflow().only() != now.overflow().only()) {
+                warnings.add((now.overflow().only()
+                                ? "load balancer %s now serves only overflow, so this cluster withdraws %s"
+                                : "load balancer %s no longer serves only overflow, so this cluster announces %s too")
+                        .formatted(now.name(), now.addresses()));
+            }
+            if (old.acceptsOverflow()
+                    && (old.overflow().type() != now.overflow().type()
+                            || !now.overflow()
+                                    .senders()
+                                    .containsAll(old.overflow().senders()))) {
+                warnings.add(
+                        "load balancer %s changes the overflow that it accepts, which breaks the connections from senders that no longer match"
+                                .formatted(now.name()));
+            }
+        }
     }
 
     private void findModeChanges() {
@@ -82,6 +110,18 @@ public final class ForwardingWarnings {
                                 old.forwarding().label(),
                                 pool.forwarding().label(),
                                 effectOnMembers(pool)));
+            } else if (old != null
+                    && pool != null
+                    && pool.forwarding() == Forwarding.TUNNEL
+                    && !old.tunnel().describe().equals(pool.tunnel().describe())
+                    && carriesTraffic(id)) {
+                warnings.add(
+                        "pool %s changes from %s to %s, so a member without that tunnel goes down: see 'lbctl pool member-setup %s'"
+                                .formatted(
+                                        pool.name(),
+                                        old.tunnel().describe(),
+                                        pool.tunnel().describe(),
+                                        pool.name()));
             }
         }
     }
@@ -91,6 +131,9 @@ public final class ForwardingWarnings {
         return switch (pool.forwarding()) {
             case NAT -> "members must route their replies through the segment's gateways";
             case SOURCE_NAT -> "members will see a node's address instead of the client's";
+            case TUNNEL ->
+                "members need a tunnel interface with the VIPs: see 'lbctl pool member-setup %s'"
+                        .formatted(pool.name());
             case DIRECT ->
                 "members need the VIPs as local addresses: see 'lbctl pool member-setup %s'".formatted(pool.name());
         };
@@ -103,7 +146,7 @@ public final class ForwardingWarnings {
             if (listener != null) {
                 before.listeners().find(id).ifPresent(old -> findMove(old, listener));
                 Stream.concat(Stream.of(listener.poolId()), after.fallbackOf(listener).map(Pool::id).stream())
-                        .filter(pool -> before.forwardingOf(pool) == Forwarding.DIRECT)
+                        .filter(pool -> before.forwardingOf(pool).returnsDirectly())
                         .forEach(pool -> addedVips
                                 .computeIfAbsent(pool, _ -> new TreeSet<>())
                                 .add(listener.vip()));
@@ -150,15 +193,15 @@ public final class ForwardingWarnings {
                     .find(id)
                     .filter(_ -> !vips.isEmpty())
                     .ifPresent(pool -> warnings.add(
-                            "each member of the direct pool %s must hold %s: 'lbctl pool member-setup %s' prints the commands"
-                                    .formatted(pool.name(), list(vips), pool.name())));
+                            "each member of the %s pool %s must hold %s: 'lbctl pool member-setup %s' prints the commands"
+                                    .formatted(pool.forwarding().label(), pool.name(), list(vips), pool.name())));
         }
     }
 
     /** Returns the VIPs that a pool's members must hold; empty unless the pool exists and is direct. */
     private static SortedSet<IpAddress> directVips(Model model, int poolId) {
         SortedSet<IpAddress> vips = new TreeSet<>();
-        if (model.forwardingOf(poolId) == Forwarding.DIRECT) {
+        if (model.forwardingOf(poolId).returnsDirectly()) {
             model.listenersReaching(poolId).forEach(listener -> vips.add(listener.vip()));
         }
         return vips;
@@ -168,7 +211,9 @@ public final class ForwardingWarnings {
         Forwarding from = before.forwardingOf(old.poolId());
         after.pools()
                 .find(listener.poolId())
-                .filter(pool -> pool.id() != old.poolId() && pool.forwarding() != from && carriesTraffic(old.poolId()))
+                .filter(pool -> pool.id() != old.poolId()
+                        && !from.handsOverTo(pool.forwarding())
+                        && carriesTraffic(old.poolId()))
                 .ifPresent(pool -> warnings.add(
                         "listener %s moves from forwarding %s to pool %s with %s, which breaks its established connections; %s"
                                 .formatted(

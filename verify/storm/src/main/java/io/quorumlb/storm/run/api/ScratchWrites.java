@@ -302,7 +302,7 @@ final class ScratchWrites {
     private Listener listener() {
         return Listener.newBuilder()
                 .setName(POOL)
-                .setVip(layout.vip(3))
+                .setVip(layout.vip(6))
                 .setProtocol(Protocol.PROTOCOL_TCP)
                 .setPort(80)
                 .setPool(POOL)

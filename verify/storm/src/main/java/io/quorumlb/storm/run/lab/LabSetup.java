@@ -1,6 +1,7 @@
 package io.quorumlb.storm.run.lab;
 
 import com.google.protobuf.Message;
+import io.quorumlb.net.Tunnel;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.DeleteCascadeRequest;
 import io.quorumlb.proto.v1.DeletePrefixListRequest;
@@ -45,6 +46,8 @@ public final class LabSetup {
     private static final int IDLE_TIMEOUT_MILLIS = 10_000;
 
     private static final Duration HANDOVERS_END = Duration.ofSeconds(45);
+
+    private static final String DELETE_TUNNEL = "test ! -e /sys/class/net/storm || ip link delete storm";
 
     private final Shell shell;
     private final Plan plan;
@@ -98,7 +101,11 @@ public final class LabSetup {
      * short idle timeouts; otherwise their holds would outlast a calm period, and their handovers the storm.
      */
     public void prepare() {
-        onDirectMembers("ip address replace VIP dev lo");
+        onMembers(Forwarding.FORWARDING_DIRECT, "ip address replace VIP dev lo");
+        onMembers(
+                Forwarding.FORWARDING_TUNNEL,
+                "%s; ip link add storm up address %s type vxlan id %d dstport %d nolearning && ip address add VIP dev storm"
+                        .formatted(DELETE_TUNNEL, Tunnel.MEMBER_MAC, Tunnel.DEFAULT.key(), Tunnel.VXLAN_PORT));
         Site.Builder site = Workload.manifest(plan).toBuilder();
         for (Pool pool : configuration.getPoolsList()) {
             site.addPools(pool.toBuilder()
@@ -128,7 +135,8 @@ public final class LabSetup {
      */
     public void restore() {
         deleteStormObjects(api);
-        onDirectMembers("ip address flush dev lo to VIP");
+        onMembers(Forwarding.FORWARDING_DIRECT, "ip address flush dev lo to VIP");
+        onMembers(Forwarding.FORWARDING_TUNNEL, DELETE_TUNNEL);
         GetClusterStatusResponse now =
                 api.require(GetClusterStatusRequest.getDefaultInstance(), GetClusterStatusResponse.class);
         if (now.getSlotFunction() != slotFunction()) {
@@ -155,10 +163,10 @@ public final class LabSetup {
                 .map(handover -> "pool %s still has a handover".formatted(handover.getPool()));
     }
 
-    /** Runs a command on the members of the direct pool, with the pool's address in place of {@code VIP}. */
-    private void onDirectMembers(String command) {
+    /** Runs a command on the members of a mode's pool, with the pool's address in place of {@code VIP}. */
+    private void onMembers(Forwarding mode, String command) {
         for (Service service : plan.services()) {
-            if (service.mode() == Forwarding.FORWARDING_DIRECT) {
+            if (service.mode() == mode) {
                 String line = command.replace("VIP", service.vip() + (service.ipv6() ? "/128" : "/32"));
                 service.members().forEach(member -> shell.runIn(member, line));
             }

@@ -22,8 +22,12 @@ public enum Layout {
     /** Returns the forwarding modes that work in this layout. */
     public List<Forwarding> modes() {
         return this == BGP
-                ? List.of(Forwarding.FORWARDING_NAT, Forwarding.FORWARDING_SOURCE_NAT, Forwarding.FORWARDING_DIRECT)
-                : List.of(Forwarding.FORWARDING_SOURCE_NAT, Forwarding.FORWARDING_DIRECT);
+                ? List.of(
+                        Forwarding.FORWARDING_NAT,
+                        Forwarding.FORWARDING_SOURCE_NAT,
+                        Forwarding.FORWARDING_DIRECT,
+                        Forwarding.FORWARDING_TUNNEL)
+                : List.of(Forwarding.FORWARDING_SOURCE_NAT, Forwarding.FORWARDING_DIRECT, Forwarding.FORWARDING_TUNNEL);
     }
 
     /** Returns the members that a mode can reach. In the flat layout be4 is behind the router. */

@@ -45,7 +45,8 @@ public record Service(Layout layout, Forwarding mode, boolean ipv6, OnFailure on
 
     /** Returns a member with its initial settings. */
     public Member member(String name) {
-        String host = ipv6 ? "[" + layout.address6(name) + "]" : layout.address(name);
+        String host =
+                ipv6 && mode != Forwarding.FORWARDING_TUNNEL ? "[" + layout.address6(name) + "]" : layout.address(name);
         return Member.newBuilder()
                 .setName(name)
                 .setPool(pool())
@@ -55,9 +56,9 @@ public record Service(Layout layout, Forwarding mode, boolean ipv6, OnFailure on
                 .build();
     }
 
-    /** Returns both listeners. Only a direct pool cannot translate ports. */
+    /** Returns both listeners. Direct and tunnel pools cannot translate ports. */
     public List<Listener> listeners() {
-        boolean direct = mode == Forwarding.FORWARDING_DIRECT;
+        boolean direct = mode == Forwarding.FORWARDING_DIRECT || mode == Forwarding.FORWARDING_TUNNEL;
         int udpPort = mode == Forwarding.FORWARDING_NAT ? 5354 : 5355;
         Listener common = Listener.newBuilder().setVip(vip()).setPool(pool()).build();
         return List.of(

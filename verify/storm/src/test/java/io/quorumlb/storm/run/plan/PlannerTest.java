@@ -50,6 +50,7 @@ final class PlannerTest {
                 pool storm-nat at 10.99.0.70, on failure drain
                 pool storm-source_nat at 10.99.0.71, on failure reset
                 pool storm-direct at 10.99.0.72, on failure reset
+                pool storm-tunnel at 10.99.0.73, on failure reset
                 round 1 at 0:00
                   + 0.0 s  remove-and-add-node n1 20
                   + 3.6 s  mass-failure be1 be2 be3 be4 12
@@ -70,7 +71,7 @@ final class PlannerTest {
     @Test
     void shorterPlanWithFewerModesBeginsLikeTheFullOne() {
         Plan full = plan(7, Layout.BGP, 10);
-        Plan part = Planner.plan(7, Layout.BGP, List.of(Forwarding.FORWARDING_DIRECT), Duration.ofMinutes(3));
+        Plan part = Planner.plan(7, Layout.BGP, List.of(Forwarding.FORWARDING_TUNNEL), Duration.ofMinutes(3));
         assertEquals(full.rounds().subList(0, part.rounds().size()), part.rounds());
         assertEquals(List.of(full.services().getLast()), part.services());
         assertTrue(part.length().toSeconds() >= 180 && part.length().toSeconds() < 250, part::describe);

@@ -18,7 +18,7 @@ import java.util.TreeSet;
  *
  * @param desired the desired state
  * @param vips the VIPs to announce
- * @param owned the owned VIPs that the node can forward, whoever owns them; they need no route
+ * @param owned the VIPs without a route that the node can forward: owned ones, whoever owns them, and foreign ones
  * @param reason the reason for withdrawing; empty while announcing
  * @param accepted true if the announcer last reported that BIRD has the routes
  * @param exports BIRD's exports at the last poll; empty without BIRD
