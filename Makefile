@@ -5,7 +5,7 @@ MAVEN := ./mvnw -B
 # Unlike -q, this shows the compiler's warnings, which fail the build.
 QUIET := -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
 # A test that needs one of these programs fails if it is missing, instead of being skipped.
-REQUIRE := QUORUMLB_REQUIRE_OVS=1 QUORUMLB_REQUIRE_BIRD=1 QUORUMLB_REQUIRE_PYTHON=1 QUORUMLB_REQUIRE_NODE=1 QUORUMLB_REQUIRE_PROMETHEUS=1 QUORUMLB_REQUIRE_CHROMIUM=1
+REQUIRE := QUORUMLB_REQUIRE_OVS=1 QUORUMLB_REQUIRE_BIRD=1 QUORUMLB_REQUIRE_DNSMASQ=1 QUORUMLB_REQUIRE_PYTHON=1 QUORUMLB_REQUIRE_NODE=1 QUORUMLB_REQUIRE_PROMETHEUS=1 QUORUMLB_REQUIRE_CHROMIUM=1
 # Runs all modules even after a failed test, then lists failures and retries, and fails if a test failed.
 run_tests = rm -rf {*,*/*}/target/*-reports; $(REQUIRE) $(MAVEN) verify -Dmaven.test.failure.ignore $(1); status=$$?; verify/tools/test-summary && exit $$status
 comma := ,

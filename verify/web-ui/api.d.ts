@@ -106,6 +106,7 @@ declare namespace Api {
     weight: number;
     ceiling?: number;
     admin: string;
+    discovery?: { state: string };
     labels: Record<string, string>;
   }
   interface MemberObservation {

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.field;
 
+import io.quorumlb.consensus.model.DnsSource;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.OnFailure;
@@ -25,6 +26,9 @@ public final class PoolFields {
             new ObjectField<>("min_eligible", "min-eligible", Pool::minEligible, Pool::withMinEligible);
     public static final ObjectField<Pool, Optional<FollowedPool>> FOLLOW =
             new ObjectField<>("follow,port", "followed pool", Pool::follow, Pool::withFollow);
+    public static final ObjectField<Pool, Optional<DnsSource>> DNS =
+            new ObjectField<>("dns", "DNS name", Pool::dns, Pool::withDns);
+
     public static final ObjectField<Pool, Forwarding> FORWARDING =
             new ObjectField<>("forwarding", "forwarding mode", Pool::forwarding, Pool::withForwarding);
 
@@ -51,6 +55,7 @@ public final class PoolFields {
             GUARDS,
             MIN_ELIGIBLE,
             FOLLOW,
+            DNS,
             FORWARDING,
             TUNNEL,
             ON_FAILURE,

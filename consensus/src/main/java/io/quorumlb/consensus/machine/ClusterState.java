@@ -49,6 +49,7 @@ import java.util.TreeSet;
  * @param nodes the membership and service state of the nodes
  * @param movedGateways the current owners of gateways that have failed over; all others are with their preferred owners
  * @param emptySince the empty pools, each with the generation that left it without eligible members
+ * @param discoveryProblems the pools whose members differ from their DNS name, each with the reason
  * @param hashing the hash function that maps TCP connections to slots
  * @param requests the outcomes of recent writes
  * @param timers the pending member timers
@@ -67,6 +68,7 @@ public record ClusterState(
         ClusterNodes nodes,
         SortedMap<GatewayId, NodeId> movedGateways,
         IdMap<Long> emptySince,
+        IdMap<String> discoveryProblems,
         SlotHashing hashing,
         RequestCache requests,
         Timers timers,
@@ -104,6 +106,7 @@ public record ClusterState(
                 ClusterNodes.none(),
                 new TreeMap<>(),
                 IdMap.empty(),
+                IdMap.empty(),
                 SlotHashing.INITIAL,
                 RequestCache.none(),
                 Timers.none(),
@@ -133,6 +136,7 @@ public record ClusterState(
                 .model(next.stamped(model, revision + 1))
                 .lastIds(ids)
                 .history(kept)
+                .discoveryProblems(DiscoveryCommands.remainingProblems(this, next))
                 .movedGateways(GatewayAssignments.validMoves(movedGateways, next.segments()))
                 .timers(timers.after(model, next))
                 .build();

@@ -157,6 +157,25 @@ public sealed interface Command {
     record DeleteMember(String pool, String member) implements Edit {}
 
     /**
+     * Creates and updates discovered members of a pool, and replaces its discovery problem. The configuration revision
+     * changes only if a member does.
+     *
+     * @param revision the revision that it was planned from; rejected if the pool or a member has changed since
+     * @param generation the generation that it was planned from; a change of members is rejected after a newer one
+     * @param members identified by address and port; the pool's other members are unchanged
+     * @param problem the reason why the members differ from DNS; empty if there is none
+     * @param atMillis the time of the proposal, in milliseconds since 1970, from which drain deadlines count
+     */
+    @RecordBuilder
+    record SyncDiscovered(
+            int poolId, long revision, long generation, List<DiscoveredMember> members, String problem, long atMillis)
+            implements Command, CommandSyncDiscoveredBuilder.With {
+        public SyncDiscovered {
+            members = List.copyOf(members);
+        }
+    }
+
+    /**
      * Removes the retired members from a pool's base; rejected if that would move too many slots.
      *
      * @param movedMax the maximum number of slots to move, 0..M
@@ -556,6 +575,7 @@ public sealed interface Command {
     default Command proposedAt(long millis) {
         return switch (this) {
             case CommitGeneration commit -> commit.withAtMillis(millis);
+            case SyncDiscovered sync -> sync.withAtMillis(millis);
             case TrackSlots(var planned) -> new TrackSlots(planned.withAtMillis(millis));
             case AssignVips assign -> new AssignVips(assign.assignments(), assign.lost(), assign.reason(), millis);
             default -> this;

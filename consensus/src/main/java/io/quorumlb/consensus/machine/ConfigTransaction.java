@@ -225,6 +225,11 @@ final class ConfigTransaction {
         return Optional.ofNullable(memberIndex(poolId).present.get(name)).map(members::get);
     }
 
+    /** Returns a pool's members, excluding retired ones. */
+    List<Member> presentMembers(int poolId) {
+        return memberIndex(poolId).present.values().stream().map(members::get).toList();
+    }
+
     /** Returns the number of a pool's members, excluding retired ones. */
     int memberCount(int poolId) {
         return memberIndex(poolId).present.size();
@@ -422,11 +427,10 @@ final class ConfigTransaction {
     void remove(Pool pool) {
         pools = pools.without(pool.id());
         poolIds.remove(pool.name());
-        if (pool.follow().isPresent()) {
-            List.copyOf(memberIndex(pool.id()).present.values()).stream()
-                    .map(members::get)
-                    .forEach(this::remove);
-        }
+        presentMembers(pool.id()).stream()
+                .filter(member ->
+                        pool.follow().isPresent() || member.discovery().isPresent())
+                .forEach(this::remove);
         removeRetired(pool.id());
         touched.relinked.remove(pool.id());
         touched.deletedPools.put(pool.id(), pool);

@@ -54,6 +54,7 @@ final class ConfigValidator {
         var validator = new ConfigValidator(transaction, next);
         return SegmentEdits.validate(transaction, next)
                 .or(validator::checkDeleted)
+                .or(() -> DiscoveryEdits.validate(transaction, next))
                 .or(() -> AddressChecks.validate(transaction, next))
                 .or(() -> ForwardingChecks.validate(transaction, next))
                 .or(() -> MemberChecks.validate(transaction, next))

@@ -57,8 +57,7 @@ final class Edits {
      * Validates and commits a transaction. A batch's rejection names the offending object; a single edit's caller
      * already knows it.
      */
-    private static ApplyResult commit(
-            ConfigTransaction transaction, int id, Function<ValidationError, Rejected> toRejection) {
+    static ApplyResult commit(ConfigTransaction transaction, int id, Function<ValidationError, Rejected> toRejection) {
         ClusterState state = transaction.before();
         var linkedPools = new LinkedPools(transaction);
         Optional<ValidationError> invalidLink = linkedPools.validateLinks();

@@ -172,7 +172,7 @@ final class GenerationCommits {
         planned.membersOf(poolId)
                 .forEach(member -> members.put(
                         member.id(),
-                        new PoolSettings.MemberSettings(member.weight(), member.admin(), member.ceiling())));
+                        new PoolSettings.MemberSettings(member.weight(), member.effectiveAdmin(), member.ceiling())));
         PoolSettings now = new PoolSettings(members);
         return state.generation(poolId)
                 .map(PoolGeneration::settings)

@@ -155,7 +155,7 @@ final class LinkedPools {
     }
 
     private void updateCopy(Member copy, Member original) {
-        Member desired = Patch.copying(MemberFields.ALL, original).applyTo(copy);
+        Member desired = Patch.copying(MemberFields.ALL, original).applyTo(copy).withDiscovery(original.discovery());
         if (!desired.equals(copy)) {
             transaction.putReweighted(desired);
         }

@@ -41,7 +41,7 @@ final class MemberEdits {
         if (segment.isEmpty()) {
             return Rejections.notFound("member.segment", "segment '%s'".formatted(create.segment()));
         }
-        Member member = create.member();
+        Member member = DiscoveryEdits.convert(transaction.before(), pool.get(), create.member());
         int poolId = pool.get().id();
         if (transaction.member(poolId, member.name()).isPresent()) {
             return Rejections.exists("member.name", "member '%s' in pool '%s'".formatted(member.name(), create.pool()));
@@ -127,17 +127,23 @@ final class MemberEdits {
                 transaction,
                 poolName,
                 memberName,
-                (_, member) -> Edits.patch("member", member, patch, next -> {
-                    // A field is validated whenever it is set, even to its current value, as in released versions.
-                    if (patch.sets(MemberFields.WEIGHT) || patch.sets(MemberFields.ADMIN)) {
-                        transaction.putReweighted(next);
-                    } else {
-                        transaction.put(next);
-                    }
-                    if (patch.sets(MemberFields.STATIC_MAC)) {
-                        transaction.putWithMac(next);
-                    }
-                }));
+                (pool, member) -> DiscoveryEdits.checkUpdate(pool, member, patch)
+                        .map(Outcome.class::cast)
+                        .orElseGet(() -> update(transaction, member, patch)));
+    }
+
+    private static Outcome update(ConfigTransaction transaction, Member member, Patch<Member> patch) {
+        return Edits.patch("member", member, patch, next -> {
+            // A field is validated whenever it is set, even to its current value, as in released versions.
+            if (patch.sets(MemberFields.WEIGHT) || patch.sets(MemberFields.ADMIN)) {
+                transaction.putReweighted(next);
+            } else {
+                transaction.put(next);
+            }
+            if (patch.sets(MemberFields.STATIC_MAC)) {
+                transaction.putWithMac(next);
+            }
+        });
     }
 
     private static Outcome withMember(

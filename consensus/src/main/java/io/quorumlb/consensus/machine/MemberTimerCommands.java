@@ -140,10 +140,12 @@ final class MemberTimerCommands {
         return withMember(
                 state,
                 drain,
-                member -> new Step(
-                        member,
-                        List.of(Command.setMemberAdmin(drain.pool(), drain.member(), AdminState.DRAINED)),
-                        timers -> timers.withDrain(deadline)));
+                member -> deadline.flatMap(_ -> DiscoveryEdits.checkDeletable(state.model(), member))
+                        .<Plan>map(Invalid::new)
+                        .orElseGet(() -> new Step(
+                                member,
+                                List.of(Command.setMemberAdmin(drain.pool(), drain.member(), AdminState.DRAINED)),
+                                timers -> timers.withDrain(deadline))));
     }
 
     private static long after(ClusterState state, long millis) {

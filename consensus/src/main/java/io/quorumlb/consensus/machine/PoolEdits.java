@@ -129,6 +129,9 @@ public final class PoolEdits {
         } else {
             transaction.putRelinked(next);
         }
+        if (next.dns().isPresent() != pool.dns().isPresent() || !next.follow().equals(pool.follow())) {
+            DiscoveryEdits.convertMembers(transaction, next);
+        }
         if (next.forwarding() != pool.forwarding()
                 || next.monitor().address() != pool.monitor().address()) {
             transaction.touchMode(next);

@@ -52,6 +52,7 @@ public final class StateMachine {
     private static Revision revision(ClusterState before, ClusterState after, Command command) {
         Revision.Cause cause = switch (command) {
             case Command.AdvanceClock _ -> Revision.Cause.TIME;
+            case Command.SyncDiscovered _ -> Revision.Cause.DNS;
             case Command.CommitGeneration commit ->
                 commit.basis() == Command.CommitGeneration.Basis.UPGRADE
                         ? Revision.Cause.UPGRADE
@@ -75,6 +76,7 @@ public final class StateMachine {
             when !batch.timers().isEmpty() -> MemberTimerCommands.apply(state, batch, checkpoint);
             case Command.Batch batch -> Edits.apply(state, batch, checkpoint);
             case Command.CompactPool(String pool, int movedMax) -> MemberEdits.compact(state, pool, movedMax);
+            case Command.SyncDiscovered sync -> DiscoveryCommands.sync(state, sync);
             case Command.SetSlotFunction(var function) ->
                 new ApplyResult(state.with(function), new Outcome.Done(0, state.revision()));
             case Command.SetFeatureLevel(int level) -> raiseFeatureLevel(state, level);

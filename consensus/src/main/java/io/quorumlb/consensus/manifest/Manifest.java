@@ -21,6 +21,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -65,6 +66,34 @@ public record Manifest(
     public static Manifest of(Model model) {
         Manifest all = withCopies(model);
         return all.withoutMembersOf(all.linkedPoolNames());
+    }
+
+    /** Returns a copy without the discovered members, which belong to DNS. */
+    public Manifest withoutDiscovered() {
+        return withoutDiscovered(_ -> true);
+    }
+
+    /** Returns a copy without the discovered members of the pools whose name matches. */
+    Manifest withoutDiscovered(Predicate<String> pool) {
+        return withMembers(members.stream()
+                .filter(entry -> entry.member().discovery().isEmpty() || !pool.test(entry.pool()))
+                .toList());
+    }
+
+    /** Returns a copy in which no member has a DNS state, as in a client's manifest. */
+    Manifest withoutDiscoveryStates() {
+        return withMembers(members.stream()
+                .map(entry -> entry.member().discovery().isEmpty()
+                        ? entry
+                        : new CreateMember(
+                                entry.pool(), entry.segment(), entry.member().withDiscovery(Optional.empty())))
+                .toList());
+    }
+
+    private Manifest withMembers(List<CreateMember> others) {
+        return others.equals(members)
+                ? this
+                : new Manifest(segments, pools, others, listeners, loadBalancers, prefixLists);
     }
 
     /** Returns the names of the linked pools. */

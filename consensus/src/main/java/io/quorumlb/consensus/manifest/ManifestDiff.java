@@ -90,17 +90,27 @@ public final class ManifestDiff {
         Manifest all = Manifest.withCopies(current);
         Manifest deletable = switch (absent) {
             case KEPT -> new Manifest(List.of(), List.of(), List.of(), List.of());
-            case DELETED -> all.select(owned);
+            case DELETED -> prunable(desired, all.select(owned));
         };
         Optional<Outcome.Rejected> moved = rejectTableChange(desired, all);
         if (moved.isPresent()) {
             return new ManifestPlan.Rejected(moved.get());
         }
         try {
-            return new ManifestPlan.Changes(new ManifestDiff(desired, all, deletable).changes());
+            return new ManifestPlan.Changes(
+                    new ManifestDiff(desired, all.withoutDiscoveryStates(), deletable).changes());
         } catch (ImmutableFieldException e) {
             return new ManifestPlan.Rejected(e.rejection());
         }
+    }
+
+    /** A discovered member is pruned only with its pool, or with its pool's DNS name. */
+    private static Manifest prunable(Manifest desired, Manifest owned) {
+        SortedMap<String, Pool> desiredPools = index(desired.pools(), Pool::name);
+        SortedMap<String, Pool> ownedPools = index(owned.pools(), Pool::name);
+        return owned.withoutDiscovered(name -> Optional.ofNullable(desiredPools.get(name))
+                .map(pool -> pool.dns().isPresent())
+                .orElse(!ownedPools.containsKey(name)));
     }
 
     /**

@@ -99,7 +99,8 @@ final class ObjectEdits<T> {
         if (!before.segment().equals(after.segment())) {
             throw immutableMemberField(name, "segment", before.segment(), after.segment());
         }
-        return new ObjectEdits<>(before.member())
+        // The DNS state follows from the pool's DNS name.
+        return new ObjectEdits<>(before.member().withDiscovery(desired.discovery()))
                 .update(
                         MemberFields.ALL,
                         desired,

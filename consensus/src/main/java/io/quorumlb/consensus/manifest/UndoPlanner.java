@@ -64,6 +64,9 @@ public final class UndoPlanner {
     }
 
     private UndoPlan plan() {
+        if (revision.cause() == Revision.Cause.DNS) {
+            return irreversible();
+        }
         List<PlannedChange> inverse;
         try {
             inverse = ManifestDiff.changes(Manifest.of(before), Manifest.withCopies(after));
@@ -88,10 +91,12 @@ public final class UndoPlanner {
             return timed.get();
         }
         boolean revertible = !inverse.isEmpty() || !edits.isEmpty() || ceilingsChanged();
-        return revertible
-                ? new UndoPlan.Possible(new Command.Batch(edits))
-                : new UndoPlan.Blocked(
-                        List.of(new Conflict("revision %d: %s".formatted(revision.number(), nothingToRevert()), 0)));
+        return revertible ? new UndoPlan.Possible(new Command.Batch(edits)) : irreversible();
+    }
+
+    private UndoPlan irreversible() {
+        return new UndoPlan.Blocked(
+                List.of(new Conflict("revision %d: %s".formatted(revision.number(), nothingToRevert()), 0)));
     }
 
     private String nothingToRevert() {
@@ -99,6 +104,7 @@ public final class UndoPlanner {
             case WRITE ->
                 "it changed no object field; an action that affects only one generation, such as a guard override or"
                         + " a compaction, cannot be reverted";
+            case DNS -> "members followed their pool's DNS name: change the records, or drain the members";
             case TIME -> "a timer expired, which cannot be reverted";
             case TRIAL -> "a new health monitor passed its trial, which cannot be reverted";
             case UPGRADE ->

@@ -50,4 +50,13 @@ public record FollowedPool(String name, int port) {
                 .flatMap(follower -> model.member(follower.id(), member.name()).stream())
                 .toList();
     }
+
+    /** Returns the pool that defines a pool's members: the one that it follows, or else itself. */
+    public static Optional<Pool> source(Model model, int poolId) {
+        return model.pools()
+                .find(poolId)
+                .map(pool -> pool.follow()
+                        .flatMap(followed -> model.pool(followed.name()))
+                        .orElse(pool));
+    }
 }

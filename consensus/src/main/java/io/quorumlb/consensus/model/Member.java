@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param admin the administrative state
  * @param ceiling the upper bound of the effective weight, 0..{@code weight}; below the weight during a ramp
  * @param staticMac a fixed MAC address that overrides ARP/ND; empty to resolve the address
+ * @param discovery the DNS state; empty for a static member
  * @param meta labels and the revision of the last change
  */
 @RecordBuilder
@@ -31,6 +32,7 @@ public record Member(
         AdminState admin,
         int ceiling,
         Optional<MacAddress> staticMac,
+        Optional<Discovery> discovery,
         ObjectMeta meta)
         implements ConfigObject, MemberBuilder.With {
     /** Validates the name, the weight and the ceiling. */
@@ -48,12 +50,35 @@ public record Member(
 
     /** Creates a member with no ceiling, static MAC address or labels. */
     public Member(int id, int poolId, int segmentId, String name, MemberKey key, int weight, AdminState admin) {
-        this(id, poolId, segmentId, name, key, weight, admin, weight, Optional.empty(), ObjectMeta.NONE);
+        this(
+                id,
+                poolId,
+                segmentId,
+                name,
+                key,
+                weight,
+                admin,
+                weight,
+                Optional.empty(),
+                Optional.empty(),
+                ObjectMeta.NONE);
     }
 
     /** Returns true if the member is enabled and has a weight, so it receives traffic when healthy. */
     public boolean acceptsTraffic() {
-        return admin == AdminState.ENABLED && weight > 0;
+        return effectiveAdmin() == AdminState.ENABLED && weight > 0;
+    }
+
+    /** Returns the administrative state, or drained if DNS keeps an enabled member out of traffic. */
+    public AdminState effectiveAdmin() {
+        return admin == AdminState.ENABLED && discovery.isPresent() && !is(Discovery.State.ACTIVE)
+                ? AdminState.DRAINED
+                : admin;
+    }
+
+    /** Returns true if the member was discovered and is in this state. */
+    public boolean is(Discovery.State state) {
+        return discovery.isPresent() && discovery.get().state() == state;
     }
 
     /** Returns true if the member was deleted and remains only in the base of the table. */
@@ -64,11 +89,11 @@ public record Member(
     /** Returns a copy with the given weight, and the ceiling reset to that weight. */
     @Override
     public Member withWeight(int newWeight) {
-        return new Member(id, poolId, segmentId, name, key, newWeight, admin, newWeight, staticMac, meta);
+        return new Member(id, poolId, segmentId, name, key, newWeight, admin, newWeight, staticMac, discovery, meta);
     }
 
     /** Returns a copy with the given IDs, and the ceiling reset to the weight. */
     public Member withIds(int newId, int pool, int segment) {
-        return new Member(newId, pool, segment, name, key, weight, admin, weight, staticMac, meta);
+        return new Member(newId, pool, segment, name, key, weight, admin, weight, staticMac, discovery, meta);
     }
 }

@@ -24,6 +24,7 @@ import java.util.Optional;
  *     enabled members; 1..{@value #MIN_ELIGIBLE_MAX}
  * @param monitorUntried true while most eligible members have passed only an earlier monitor, not the current one
  * @param follow the source of a linked pool's members; empty if the pool has its own
+ * @param dns the DNS name whose records become members; empty if all members are static
  * @param upgrade a requested algorithm or slot count that is not in use yet
  * @param forwarding the forwarding mode
  * @param tunnel the tunnel that the pool uses in that mode
@@ -45,6 +46,7 @@ public record Pool(
         int minEligible,
         boolean monitorUntried,
         Optional<FollowedPool> follow,
+        Optional<DnsSource> dns,
         Optional<PoolUpgrade> upgrade,
         Forwarding forwarding,
         Tunnel tunnel,
@@ -82,6 +84,7 @@ public record Pool(
                 Optional.empty(),
                 1,
                 false,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Forwarding.NAT,

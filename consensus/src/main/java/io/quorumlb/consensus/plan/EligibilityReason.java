@@ -2,6 +2,7 @@ package io.quorumlb.consensus.plan;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.Discovery;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Health;
@@ -13,6 +14,10 @@ public enum EligibilityReason {
     GONE,
     /** An operator drained the member. */
     DRAINED,
+    /** Its address is no longer in DNS. */
+    DNS_REMOVED,
+    /** Members with a preferred SRV priority serve. */
+    DNS_STANDBY,
     /** The weight is 0. */
     WEIGHT_ZERO,
     /** The ceiling is 0. */
@@ -48,6 +53,9 @@ public enum EligibilityReason {
      * @param view the current health of the pool's members
      */
     public static EligibilityReason of(ClusterState state, Pool pool, Member member, PoolView view) {
+        if (member.admin() != member.effectiveAdmin()) {
+            return member.is(Discovery.State.REMOVED) ? DNS_REMOVED : DNS_STANDBY;
+        }
         if (member.admin() != AdminState.ENABLED) {
             return member.retired() ? GONE : DRAINED;
         }

@@ -2,6 +2,7 @@ package io.quorumlb.consensus.plan;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.Discovery;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
@@ -106,6 +107,9 @@ final class GenerationReasons {
     private static String removalReason(ClusterState state, Member configured, PoolView view) {
         if (configured.admin() != AdminState.ENABLED) {
             return configured.retired() ? " deleted" : " drained";
+        }
+        if (configured.effectiveAdmin() != AdminState.ENABLED) {
+            return configured.is(Discovery.State.REMOVED) ? " removed from DNS" : " on standby";
         }
         if (configured.weight() == 0) {
             return " has weight 0";

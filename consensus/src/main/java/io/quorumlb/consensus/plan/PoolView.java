@@ -60,6 +60,22 @@ public record PoolView(
         deleted = Collections.unmodifiableSortedSet(new TreeSet<>(deleted));
     }
 
+    /** Returns a view with undisputed verdicts and no history. */
+    public static PoolView of(SortedMap<Integer, Verdict> verdicts) {
+        return new PoolView(
+                verdicts,
+                new TreeSet<>(),
+                new TreeSet<>(),
+                new TreeSet<>(),
+                new TreeSet<>(),
+                new TreeMap<>(),
+                new TreeSet<>(),
+                new TreeSet<>(),
+                new TreeSet<>(),
+                Phase.FREE,
+                ReportedWeights.NONE);
+    }
+
     /** Returns a copy with the given phase. */
     public PoolView withPhase(Phase other) {
         return new PoolView(

@@ -19,7 +19,9 @@ public record Revision(long number, long millis, Cause cause, long write, Revers
         /** A generation confirmed that a pool's new health monitor does not fail all members. */
         TRIAL,
         /** A pool's pending algorithm or slot count took effect. */
-        UPGRADE
+        UPGRADE,
+        /** A pool's members followed its DNS name. */
+        DNS
     }
 
     /** Returns the change between two configurations. */

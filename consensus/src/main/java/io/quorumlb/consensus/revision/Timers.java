@@ -78,7 +78,7 @@ public record Timers(SortedMap<Integer, MemberTimers> members) {
             }
             Member old = before.members().get(id);
             MemberTimers remaining = timers;
-            if (now.admin() != AdminState.DRAINED || isLinked(after, now)) {
+            if (now.effectiveAdmin() != AdminState.DRAINED || isLinked(after, now)) {
                 remaining = remaining.withDrain(Optional.empty());
             }
             if (old == null

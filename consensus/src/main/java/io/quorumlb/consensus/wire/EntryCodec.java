@@ -48,6 +48,7 @@ public final class EntryCodec {
             case Command.CreateMember(String pool, String segment, var member) ->
                 entry.setCreateMember(ModelCodec.toWire(member, pool, segment));
             case Command.UpdateMember update -> UpdateCodec.toWire(update);
+            case Command.SyncDiscovered sync -> entry.setSyncDiscovered(DiscoveryCodec.toWire(sync));
             case Command.DeleteMember(String pool, String member) -> entry.setDeleteMember(name(pool, member));
             case Command.CompactPool(String pool, int movedMax) ->
                 entry.setCompactPool(CompactPool.newBuilder().setPool(pool).setMovedMax(movedMax));
@@ -172,6 +173,7 @@ public final class EntryCodec {
                 MemberName name = entry.getDeleteMember();
                 yield new Command.DeleteMember(name.getPool(), name.getMember());
             }
+            case SYNC_DISCOVERED -> DiscoveryCodec.fromWire(entry.getSyncDiscovered());
             case COMPACT_POOL ->
                 new Command.CompactPool(
                         entry.getCompactPool().getPool(), entry.getCompactPool().getMovedMax());

@@ -11,6 +11,7 @@ import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.proto.v1.MemberOrBuilder;
 import java.util.List;
+import java.util.Optional;
 
 /** Converts members and member updates. Errors are reported as in {@link ModelCodec}. */
 public final class MemberCodec {
@@ -48,6 +49,7 @@ public final class MemberCodec {
                 .setAddress(member.key().toString())
                 .setRevision(member.meta().revision());
         FIELDS.encode(member, message);
+        member.discovery().map(DiscoveryCodec::toWire).ifPresent(message::setDiscovery);
         return message.build();
     }
 
@@ -60,6 +62,9 @@ public final class MemberCodec {
                 WireField.parse("member.address", message.getAddress(), MemberKey::parse),
                 weight(message),
                 AdminState.ENABLED);
+        if (message.hasDiscovery()) {
+            member = member.withDiscovery(Optional.of(DiscoveryCodec.fromWire(message.getDiscovery())));
+        }
         long revision = WireField.number("member.revision", message.getRevision());
         return FIELDS.decode(member.withMeta(ObjectMeta.NONE.withRevision(revision)), message);
     }

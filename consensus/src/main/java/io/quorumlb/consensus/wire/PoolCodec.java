@@ -43,6 +43,10 @@ public final class PoolCodec {
                             (message, follow) -> follow.ifPresent(
                                     source -> message.setFollow(source.name()).setPort(source.port()))),
                     new Binding<>(
+                            PoolFields.DNS,
+                            message -> DiscoveryCodec.fromWire(message.getDns()),
+                            (message, dns) -> dns.map(DiscoveryCodec::toWire).ifPresent(message::setDns)),
+                    new Binding<>(
                             PoolFields.FORWARDING,
                             message -> WireEnums.FORWARDING.fromWire("pool.forwarding", message.getForwarding()),
                             (message, mode) -> message.setForwarding(WireEnums.FORWARDING.toWire(mode))),

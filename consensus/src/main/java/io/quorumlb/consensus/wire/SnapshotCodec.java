@@ -58,6 +58,8 @@ public final class SnapshotCodec {
         state.emptySince()
                 .forEach((pool, generation) -> message.addEmptyPools(
                         SnapshotEmptyPool.newBuilder().setPoolId(pool).setSince(generation)));
+        message.addAllDiscoveryProblems(
+                DiscoveryCodec.problems(state, model.pools().values()));
         message.addAllMovedGateways(EntryCodec.toWire(state.movedGateways()));
         OwnershipCodec.toWire(state.ownership(), message);
         HandoverCodec.toWire(state.handovers(), message);
@@ -104,6 +106,7 @@ public final class SnapshotCodec {
                 NodesCodec.fromWire(message),
                 EntryCodec.gateways("snapshot.moved_gateways", message.getMovedGatewaysList()),
                 IdMap.of(emptySince),
+                DiscoveryCodec.problems(message.getDiscoveryProblemsList()),
                 new SlotHashing(
                         WireEnums.SLOT_FUNCTION.fromWire("snapshot.slot_function", message.getSlotFunction()),
                         message.getSlotFunctionChosen()),

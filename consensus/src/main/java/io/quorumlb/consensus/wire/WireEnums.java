@@ -5,6 +5,7 @@ import io.quorumlb.consensus.machine.Command.CommitGeneration.Basis;
 import io.quorumlb.consensus.machine.Outcome.Cause;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Affinity;
+import io.quorumlb.consensus.model.Discovery;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.ObjectKind;
@@ -21,6 +22,7 @@ import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.proto.v1.DiscoveryState;
 import io.quorumlb.proto.v1.GenerationFooting;
 import io.quorumlb.proto.v1.HashAlgorithm;
 import io.quorumlb.proto.v1.HeldAs;
@@ -39,6 +41,9 @@ public final class WireEnums {
 
     public static final WireEnum<AdminState, io.quorumlb.proto.v1.AdminState> ADMIN_STATE = WireEnum.of(
             AdminState.class, io.quorumlb.proto.v1.AdminState.class, "ADMIN_STATE_ENABLED or ADMIN_STATE_DRAINED");
+
+    public static final WireEnum<Discovery.State, DiscoveryState> DISCOVERY_STATE =
+            WireEnum.of(Discovery.State.class, DiscoveryState.class, "a discovery state");
 
     public static final WireEnum<LoadBalancer.State, LoadBalancerState> LOAD_BALANCER_STATE = WireEnum.of(
             LoadBalancer.State.class,

@@ -208,6 +208,7 @@ class InvariantsTest {
                                 member.admin(),
                                 member.ceiling(),
                                 member.staticMac(),
+                                member.discovery(),
                                 member.meta().withRevision(0))));
         return members;
     }

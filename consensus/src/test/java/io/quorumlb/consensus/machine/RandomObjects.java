@@ -2,6 +2,7 @@ package io.quorumlb.consensus.machine;
 
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Affinity;
+import io.quorumlb.consensus.model.DnsSource;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Labels;
@@ -134,7 +135,7 @@ final class RandomObjects {
         Duration interval = Duration.ofMillis(random.nextInt(100, 10_000));
         Forwarding forwarding = modes.nextBoolean() ? Forwarding.NAT : pick(modes, Forwarding.values());
         ProbeAddress probed = forwarding == Forwarding.NAT ? ProbeAddress.DEFAULT : pick(modes, ProbeAddress.values());
-        return Pool.withDefaults(
+        Pool pool = Pool.withDefaults(
                         0,
                         name("p"),
                         random.nextBoolean() ? HashAlgoVersion.V1 : HashAlgoVersion.V2,
@@ -175,6 +176,24 @@ final class RandomObjects {
                 .follow(labelling.nextInt(4) == 0 ? Optional.of(followed()) : Optional.empty())
                 .meta(meta())
                 .build();
+        // Such a pool needs feature level 2 anyway, so the other commands of a seed stay the same.
+        return forwarding == Forwarding.NAT || pool.follow().isPresent()
+                ? pool
+                : pool.withDns(dns(new SplittableRandom(interval.toMillis())));
+    }
+
+    private static Optional<DnsSource> dns(SplittableRandom random) {
+        return Optional.of(new DnsSource(
+                        "web%d.test".formatted(random.nextInt(NAMES)),
+                        random.nextInt(2) * 8080,
+                        pick(random, IpFamily.values()),
+                        List.of(new MemberKey(IpAddress.parse("127.0.0.1"), random.nextInt(5300, 5303))),
+                        Optional.of("s" + random.nextInt(NAMES - 1)).filter(_ -> random.nextInt(4) == 0),
+                        Duration.ofSeconds(random.nextInt(1, 10)),
+                        Duration.ofSeconds(random.nextInt(10, 100)),
+                        Duration.ofSeconds(random.nextInt(1, 100)),
+                        Duration.ofSeconds(random.nextInt(1, 1000))))
+                .filter(_ -> random.nextBoolean());
     }
 
     FollowedPool followed() {

@@ -37,6 +37,7 @@ class EveryCommandTest {
         Stream.of(
                         new Command.SetSlotFunction(SlotFunction.DP_HASH),
                         new Command.MoveListeners(7),
+                        new Command.SyncDiscovered(1, 2, 3, List.of(), "no response", 4),
                         new Command.SetFailedNodes(new TreeSet<>(List.of(new NodeId("n3")))),
                         new Command.RemoveNode(new NodeId("n4")),
                         new Command.AssignGateways(moves, moves, "nothing moves"))

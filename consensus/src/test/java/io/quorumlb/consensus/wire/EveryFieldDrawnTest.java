@@ -40,8 +40,12 @@ class EveryFieldDrawnTest {
             LoadBalancer.getDescriptor(),
             PrefixList.getDescriptor());
 
-    /** Not the operators' to say: who answers for a gateway now is decided by the cluster. */
-    private static final Set<String> DECIDED = Set.of("Segment.gateways.owner", "Segment.source_addresses.owner");
+    /** The fields that the cluster decides, not an operator. */
+    private static final Set<String> DECIDED = Set.of(
+            "Segment.gateways.owner",
+            "Segment.source_addresses.owner",
+            "Member.discovery.state",
+            "Member.discovery.priority");
 
     /** Values seen of each field, by object and path. */
     private final SortedMap<String, Set<Object>> values = new TreeMap<>();

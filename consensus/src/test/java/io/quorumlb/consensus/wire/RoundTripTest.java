@@ -127,6 +127,7 @@ class RoundTripTest {
                                     it.admin(),
                                     it.ceiling(),
                                     it.staticMac(),
+                                    it.discovery(),
                                     ObjectMeta.NONE)
                             .withMeta(it.meta()),
                     ModelCodec.fromWire(message));

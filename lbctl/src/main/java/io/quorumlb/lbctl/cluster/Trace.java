@@ -90,6 +90,11 @@ public final class Trace implements SessionCommand {
                 .forEach(owner -> page.line(
                         "%s owns the VIP and receives the packet; the other rows apply after a move".formatted(owner)));
         response.getTracesList().stream()
+                .filter(trace -> !trace.getDnsName().isEmpty())
+                .map(trace -> "member %s comes from DNS name %s".formatted(trace.getMember(), trace.getDnsName()))
+                .distinct()
+                .forEach(page::line);
+        response.getTracesList().stream()
                 .map(Trace::describeForwarding)
                 .flatMap(Optional::stream)
                 .distinct()

@@ -9,6 +9,8 @@ import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.output.TimersText;
 import io.quorumlb.lbctl.output.View;
 import io.quorumlb.proto.v1.AdminState;
+import io.quorumlb.proto.v1.Discovery;
+import io.quorumlb.proto.v1.DiscoveryState;
 import io.quorumlb.proto.v1.Health;
 import io.quorumlb.proto.v1.ListMembersResponse;
 import io.quorumlb.proto.v1.Member;
@@ -87,6 +89,12 @@ public final class MembersView implements View<ListMembersResponse> {
         String name = status.getMember().getPool() + "/" + status.getMember().getName();
         if (!status.getHeldDown().isEmpty()) {
             table.note("%s: held down: %s".formatted(name, status.getHeldDown()), Cell.Tone.WARNING);
+        }
+        Discovery discovery = status.getMember().getDiscovery();
+        if (discovery.getState() == DiscoveryState.DISCOVERY_STATE_REMOVED) {
+            table.note(name + ": no longer in DNS", Cell.Tone.WARNING);
+        } else if (discovery.getState() == DiscoveryState.DISCOVERY_STATE_STANDBY) {
+            table.note("%s: on standby with SRV priority %d".formatted(name, discovery.getPriority()), Cell.Tone.PLAIN);
         }
         if (status.getKeepsConnections()) {
             table.note(

@@ -129,6 +129,13 @@ public class DurationConverter implements ITypeConverter<Duration> {
         }
     }
 
+    /** Parses a time of a pool's DNS source. */
+    static final class Dns extends DurationConverter {
+        Dns() {
+            super(LONG, "1s", "24h");
+        }
+    }
+
     /** Parses an age. */
     public static final class Past extends DurationConverter {
         Past() {

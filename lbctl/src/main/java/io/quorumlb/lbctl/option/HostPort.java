@@ -75,7 +75,7 @@ public record HostPort(IpAddress address, int port) {
         }
     }
 
-    private static int port(String label, String text) {
+    static int port(String label, String text) {
         int port = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
         if (port < 1 || port > PORT_MAX) {
             throw usageError("%s: the port must be 1..%d, got '%s'".formatted(label, PORT_MAX, text));

@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl.pool;
 
 import io.quorumlb.lbctl.option.CountConverter;
+import io.quorumlb.lbctl.option.DnsOptions;
 import io.quorumlb.lbctl.option.GuardOptions;
 import io.quorumlb.lbctl.option.MonitorOptions;
 import io.quorumlb.lbctl.option.TimeoutOptions;
@@ -55,6 +56,9 @@ final class PoolOptions {
     private Optional<Integer> port = Optional.empty();
 
     @Mixin
+    private final DnsOptions dns = new DnsOptions();
+
+    @Mixin
     private final TimeoutOptions timeouts = new TimeoutOptions();
 
     @Mixin
@@ -82,6 +86,7 @@ final class PoolOptions {
             desired.mergeGuards(guards.guards());
         }
         applyFollow(desired);
+        dns.applyTo(desired);
     }
 
     private void applyFollow(Pool.Builder desired) {

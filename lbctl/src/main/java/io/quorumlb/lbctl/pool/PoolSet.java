@@ -4,6 +4,7 @@ import io.quorumlb.lbctl.option.LabelUpdateOptions;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.proto.v1.DnsSource;
 import io.quorumlb.proto.v1.Pool;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,13 +33,20 @@ public final class PoolSet implements SessionCommand {
     @Option(names = "--unfollow", description = "Stop following another pool and keep the current members.")
     private boolean unfollow;
 
+    @Option(names = "--no-dns", description = "Stop taking members from DNS and keep the current ones.")
+    private boolean noDns;
+
     @Mixin
     private final LabelUpdateOptions labels = new LabelUpdateOptions();
 
     @Override
     public ExitCode run(Session session) {
         // Validate the options before sending any request.
-        var _ = update(Pool.newBuilder().setFollow(name).setPort(1).build());
+        var _ = update(Pool.newBuilder()
+                .setFollow(name)
+                .setPort(1)
+                .setDns(DnsSource.newBuilder().setName(name))
+                .build());
         return new PoolType().update(session, name, this::update);
     }
 
@@ -47,6 +55,9 @@ public final class PoolSet implements SessionCommand {
 
         if (unfollow) {
             pool.clearFollow().clearPort();
+        }
+        if (noDns) {
+            pool.clearDns();
         }
         options.applyTo(pool);
         return pool.build();

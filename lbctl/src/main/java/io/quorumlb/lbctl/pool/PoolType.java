@@ -89,6 +89,8 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
     @Override
     protected void showState(ListPoolsResponse response, Page page) {
         response.getHandoversList().forEach(handover -> HandoverView.show(handover, page));
+        response.getDiscoveryProblemsList()
+                .forEach(problem -> page.line(new Cell("DNS: " + problem.getMessage(), Cell.Tone.WARNING)));
     }
 
     @Override
@@ -127,10 +129,7 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
                     Cell.of(monitor.getRise()),
                     Cell.of(monitor.getFall()),
                     Cell.of(Math.max(1, pool.getMinEligible())),
-                    Cell.of(
-                            pool.getFollow().isEmpty()
-                                    ? ""
-                                    : "%s on port %d".formatted(pool.getFollow(), pool.getPort())),
+                    Cell.of(describeSource(pool)),
                     Cell.of(ForwardingText.name(pool.getForwardingValue())),
                     Cell.of(OnFailureText.name(pool.getOnFailureValue())));
         });
@@ -146,5 +145,16 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
                         "ON-FAILURE",
                         natOnly ? "FORWARDING" : "ALGORITHM")
                 .truncate("PROBE");
+    }
+
+    /** Returns the DNS name or the pool from which a pool takes its members. */
+    private static String describeSource(Pool pool) {
+        if (pool.hasDns()) {
+            return pool.getDns().getName()
+                    + (pool.getDns().getPort() == 0
+                            ? " (SRV)"
+                            : ":" + pool.getDns().getPort());
+        }
+        return pool.getFollow().isEmpty() ? "" : "%s on port %d".formatted(pool.getFollow(), pool.getPort());
     }
 }

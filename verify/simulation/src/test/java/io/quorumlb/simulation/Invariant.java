@@ -64,6 +64,8 @@ enum Invariant {
     ONE_VIP_OWNER_AFTER_HEALING,
     /** A VIP does not return to a recovered node by itself. */
     NO_VIP_FAILBACK,
+    /** A discovered member is drained only after the hold time and while another serves, and the members reach the records. */
+    MEMBERS_FOLLOW_DNS,
     /** Foreign flows are never modified. */
     FOREIGN_FLOWS_STAY,
     /** The rate of generations stays bounded. */

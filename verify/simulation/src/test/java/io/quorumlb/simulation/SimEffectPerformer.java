@@ -103,6 +103,13 @@ final class SimEffectPerformer {
                         new NodeEvent.StateDigestComputed(new CommittedDigest(index, StateDigest.of(committed))));
             case NodeEffect.TakeFingerprint take -> node.ovs.fingerprint(take, answer());
             case NodeEffect.PullTable pull -> new SimTableTransfer(world, node, dice, pull).start();
+            case NodeEffect.ResolveName query -> {
+                Consumer<NodeEvent> result = answer();
+                world.scheduler.after(
+                        dice.millis(1, 300),
+                        () -> result.accept(
+                                new NodeEvent.NameResolved(query, world.dns.respond(node.id, world.now()))));
+            }
             case NodeEffect.SendFrames send -> node.ovs.send(send);
             case NodeEffect.ResendVipMarks _, NodeEffect.ConnectNodes _ -> {
                 // The model's switches forget nothing.

@@ -60,7 +60,7 @@ final class Simulate {
             System.err.println("invalid arguments: " + e.getMessage());
         }
         System.err.println(
-                "usage: simulate (SEED [--clients api] [--transcript brief] | (--seeds COUNT | --minutes M) [--from SEED] [--reports N]) [--nodes N] [--profile any|connections|tunnels|power-loss|weights|checks|large] [--planted FAULT]");
+                "usage: simulate (SEED [--clients api|dns] [--transcript brief] | (--seeds COUNT | --minutes M) [--from SEED] [--reports N]) [--nodes N] [--profile any|connections|tunnels|power-loss|weights|checks|large] [--planted FAULT]");
         System.err.println("       simulate --load NODES,... [--voters N]");
         return 64;
     }
@@ -77,7 +77,8 @@ final class Simulate {
         return switch (options.getOrDefault("--clients", "none")) {
             case "none" -> Clients.NONE;
             case "api" -> ApiClients.random(_ -> {});
-            default -> throw new IllegalArgumentException("--clients must be none or api");
+            case "dns" -> DnsScenario.clients();
+            default -> throw new IllegalArgumentException("--clients must be none, api or dns");
         };
     }
 

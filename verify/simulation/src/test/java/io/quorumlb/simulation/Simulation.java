@@ -84,7 +84,7 @@ final class Simulation {
         return run(settings, planted, transcript, Clients.NONE);
     }
 
-    /** Runs a world; the clients write in it if it is of kind {@link WorldSettings.Kind#ANYTHING}. */
+    /** Runs a world; the clients write in it if it is of kind {@code ANYTHING} or {@code CONNECTIONS}. */
     static Result run(WorldSettings settings, PlantedBug planted, Transcript transcript, Clients clients) {
         var simulation = new Simulation(settings, planted, transcript);
         Optional<InvariantViolation> violation = Optional.empty();
@@ -151,7 +151,11 @@ final class Simulation {
     private void run(Clients clients) {
         setUp();
         if (world.settings.kind() == WorldSettings.Kind.CONNECTIONS) {
-            carryConnections();
+            if (clients.equals(Clients.NONE)) {
+                carryConnections();
+            } else {
+                carryConnections(clients);
+            }
             return;
         }
         if (world.settings.kind() == WorldSettings.Kind.MINORITY_LOST) {
@@ -197,6 +201,19 @@ final class Simulation {
             scenario.requireHandoversEnd();
         }
         scenario.requireEmptyTables();
+    }
+
+    /** Carries connections through the changes that the clients make. */
+    private void carryConnections(Clients clients) {
+        Runnable stopClients = clients.start(world, operators);
+        convergeWithin(SETUP_MAX);
+        traffic.start(CONNECTIONS_FEW);
+        nemesis.plan(world.settings.faults());
+        world.run(world.settings.faults());
+        nemesis.healAll();
+        stopClients.run();
+        convergence = convergeForGood(ConvergenceBound.of(world.settings));
+        traffic.finish();
     }
 
     private void configureAndConverge(List<Command> commands) {

@@ -23,6 +23,7 @@ final class World {
 
     final WorldSettings settings;
     final SimTopology topology;
+    final SimDns dns = new SimDns();
     final SimLan lan = new SimLan(this);
     final Scheduler scheduler = new Scheduler();
     final SimNetwork gossip;

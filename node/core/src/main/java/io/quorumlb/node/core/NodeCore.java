@@ -2,6 +2,7 @@ package io.quorumlb.node.core;
 
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.node.core.discovery.DnsDiscovery;
 import io.quorumlb.node.core.forwarding.RouteAnnouncement;
 import io.quorumlb.node.core.gateway.GatewayAssignment;
 import io.quorumlb.node.core.gateway.PeerPathProbe;
@@ -141,6 +142,7 @@ public final class NodeCore {
             case NodeEvent.TableTransferFailed(long number, String reason) ->
                 TableTransfers.onFailed(step, number, reason);
             case NodeEvent.StateDigestComputed(var digest) -> CommittedStateCheck.onDigestComputed(step, digest);
+            case NodeEvent.NameResolved resolved -> DnsDiscovery.onResolved(step, resolved);
             case NodeEvent.PeerPathProbed(var node, boolean responded) ->
                 PeerPathProbe.onProbeResult(step, node, responded);
             case NodeEvent.AttachmentsChanged(var segments) -> step.settings = step.settings.withSegments(segments);

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core;
 
+import io.quorumlb.node.core.discovery.DnsDiscovery;
 import io.quorumlb.node.core.forwarding.RouteAnnouncement;
 import io.quorumlb.node.core.gateway.GatewayArp;
 import io.quorumlb.node.core.gateway.GatewayAssignment;
@@ -70,6 +71,7 @@ enum StepPhase {
      */
     PROPOSE(
             new Task("member timers", ReplicatedClockDriver::tick),
+            new Task("DNS discovery", DnsDiscovery::tick),
             new Task("listener moves", ListenerMoves::tick),
             new Task("planning", GenerationProposer::tick),
             new Task("pool upgrade", PoolUpgrades::tick),

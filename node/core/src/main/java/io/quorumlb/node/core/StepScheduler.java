@@ -69,6 +69,7 @@ final class StepScheduler {
                     NodeEvent.SwitchRead _,
                     NodeEvent.PoolsRead _,
                     NodeEvent.NetworkRead _,
+                    NodeEvent.NameResolved _,
                     NodeEvent.AnnouncementRead _,
                     NodeEvent.CertificatesChecked _ -> Urgency.ROUTINE;
             // The safe choice for a new kind of event.

@@ -2,6 +2,7 @@ package io.quorumlb.node.shell;
 
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.net.PlainText;
+import io.quorumlb.node.core.discovery.state.DnsResult;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import java.util.Optional;
@@ -70,6 +71,8 @@ final class EffectFailures {
                                 "internal error in the probe of node %s: %s".formatted(probe.node(), error));
                     case NodeEffect.Propose(var command) ->
                         new NodeEvent.ProposalFinished(command, new ProposeOutcome.Unknown("internal error: " + error));
+                    case NodeEffect.ResolveName query ->
+                        new NodeEvent.NameResolved(query, new DnsResult.Failed("internal error: " + error));
                     case NodeEffect.ReadBarrier _ -> new NodeEvent.BarrierFinished(false);
                     case NodeEffect.ReadSwitch _, NodeEffect.ReadPools _ -> new NodeEvent.SwitchFailed(switchError);
                     case NodeEffect.ChangeSwitch _ -> new NodeEvent.ChangeUnconfirmed(switchError);

@@ -14,6 +14,7 @@ import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.report.state.CommittedDigest;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.node.dns.SourceResolver;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.install.Datapath;
@@ -226,6 +227,11 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
                                 new NodeEvent.StateDigestComputed(new CommittedDigest(index, StateDigest.of(state)))));
             case NodeEffect.TakeFingerprint take -> spawn(effect, () -> takeFingerprint(take));
             case NodeEffect.PullTable pull -> pullTable(pull);
+            case NodeEffect.ResolveName query ->
+                spawn(
+                        effect,
+                        () -> results.accept(
+                                new NodeEvent.NameResolved(query, SourceResolver.resolve(query.source()))));
             case NodeEffect.SendFrames send -> spawn(effect, () -> sendFrames(send));
             case NodeEffect.ConnectNodes connect -> connect(connect);
             case NodeEffect.ResendVipMarks _ -> spawn(effect, this::resendHandoverState);

@@ -31,6 +31,13 @@ final class PoolMeters {
                     "1 while the pool has no eligible members for its listeners",
                     pool,
                     members.empty() ? 1 : 0);
+            if (members.pool().dns().isPresent()) {
+                meters.gauge(
+                        "quorumlb.pool.dns.problem",
+                        "1 while the members do not follow the pool's DNS name; only for pools with one",
+                        pool,
+                        members.dnsProblem() ? 1 : 0);
+            }
             connections
                     .swept()
                     .map(swept -> swept.clients().get(members.pool().id()))

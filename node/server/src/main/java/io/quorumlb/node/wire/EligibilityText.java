@@ -31,6 +31,8 @@ public final class EligibilityText {
                                 "drained by an operator in source pool '%s': takes no traffic until it is enabled there"
                                         .formatted(source.name()))
                         .orElse("drained by an operator: takes no traffic until it is enabled");
+            case DNS_REMOVED -> "no longer in DNS: takes no traffic, and is deleted at its deadline unless it returns";
+            case DNS_STANDBY -> "on standby: takes no traffic while members with a lower SRV priority value serve";
             case WEIGHT_ZERO -> "weight is 0: takes no traffic";
             case CEILING_ZERO -> "ceiling is 0: takes no traffic until the ceiling is raised";
             case REPORTS_ZERO ->

@@ -1,10 +1,12 @@
 package io.quorumlb.node.wire;
 
 import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.wire.TunnelCodec;
@@ -141,6 +143,10 @@ public final class TraceCodec {
         path.member()
                 .ifPresent(id -> model.members().find(id).ifPresent(member -> {
                     message.setMember(member.name());
+                    member.discovery()
+                            .flatMap(_ -> FollowedPool.source(model, member.poolId()))
+                            .flatMap(Pool::dns)
+                            .ifPresent(source -> message.setDnsName(source.name()));
                     if (!model.nextHop(member).equals(member.key().address())) {
                         message.setRouter(model.nextHop(member).toString());
                     }

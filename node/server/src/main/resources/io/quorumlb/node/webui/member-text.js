@@ -25,6 +25,8 @@ function timerReasons({ hold, drainEnd, ramp } = {}) {
 /** @param {Api.MemberStatus} status */
 function configured({ member, heldDown }) {
   if (member.admin === 'ADMIN_STATE_DRAINED') return 'drained';
+  if (member.discovery?.state === 'DISCOVERY_STATE_REMOVED') return 'no longer in DNS';
+  if (member.discovery?.state === 'DISCOVERY_STATE_STANDBY') return 'on standby';
   if (member.weight === 0) return 'weight is 0';
   if (member.ceiling === 0) return 'ceiling is 0';
   return heldDown && `held down: ${heldDown}`;

@@ -256,6 +256,7 @@ final class StandaloneNode implements AutoCloseable {
                     NodeEffect.LogEvent _,
                     NodeEffect.SendFrames _,
                     NodeEffect.ResendVipMarks _,
+                    NodeEffect.ResolveName _,
                     NodeEffect.ConnectNodes _,
                     NodeEffect.ProbePeerPath _,
                     NodeEffect.ResolveNeighbours _,

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.model.DnsSource;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.HashAlgoVersion;
@@ -83,7 +84,8 @@ class MetricsReferenceTest {
         try (var node = new MeteredNode()) {
             node.report.set(Optional.of(SampleReports.report(new Leadership.Leading(1), InstallState.CONVERGED)));
             node.traffic.set(Optional.of(traffic));
-            node.pools.set(List.of(new PoolMembers(pool, 1, 0, true)));
+            node.pools.set(List.of(new PoolMembers(
+                    pool.withDns(Optional.of(DnsSource.withDefaults("web.test", 80))), 1, 0, true, true)));
             node.poolHealth.set(List.of(new PoolHealth(counted, Optional.of(false), List.of(drained), 1, 0)));
             node.events.put("member-health", 1L);
             node.peersRefused.put("cluster id", 1L);

@@ -39,7 +39,7 @@ class ServiceMetersTest {
                 HashAlgoVersion.V2,
                 256,
                 TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3));
-        node.pools.set(List.of(new PoolMembers(pool, 4, 0, true)));
+        node.pools.set(List.of(new PoolMembers(pool, 4, 0, true, false)));
         String text = node.meters.scrape();
         assertLine(text, "quorumlb_pool_members{pool=\"7\"} 4.0");
         assertLine(text, "quorumlb_service_up{listener=\"web-http\",vip=\"10.99.0.10\"} 1.0");

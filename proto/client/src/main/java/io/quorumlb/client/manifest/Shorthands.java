@@ -31,6 +31,7 @@ final class Shorthands {
         return switch (field.getContainingType().getName() + "." + field.getName()) {
             case "Pool.algorithm", "PoolUpgrade.algorithm" -> Optional.of(algorithm(field));
             case "Pool.monitor" -> Optional.of(monitorType());
+            case "Pool.dns" -> Optional.of(dnsName());
             case "Segment.prefix" -> Optional.of(ipv6Prefix());
             case "Segment.gateways", "Segment.source_addresses" -> Optional.of(nodeAddress(field));
             case "Listener.vip" -> Optional.of(vipWithPorts());
@@ -115,6 +116,16 @@ final class Shorthands {
                 "one of " + types.replace("|", ", "),
                 (text, pool) ->
                         ((Pool.Builder) pool).getMonitorBuilder().setField(type, ScalarText.parse(type, text.group())));
+    }
+
+    private static Shorthand dnsName() {
+        return new Shorthand(
+                "([A-Za-z0-9._-]+)(?::([1-9][0-9]{0,4}))?",
+                "NAME or NAME:PORT",
+                (text, pool) -> ((Pool.Builder) pool)
+                        .getDnsBuilder()
+                        .setName(text.group(1))
+                        .setPort(text.group(2) == null ? 0 : Integer.parseInt(text.group(2))));
     }
 
     private static Shorthand ipv6Prefix() {

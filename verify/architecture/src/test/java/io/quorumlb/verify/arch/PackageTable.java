@@ -22,6 +22,7 @@ final class PackageTable {
 
     /** The packages outside node.core that the core may use. */
     private static final String[] OUTSIDE_CORE = {
+        "consensus.discovery",
         "consensus.monitor",
         "consensus.model",
         "consensus.ownership",
@@ -41,6 +42,7 @@ final class PackageTable {
 
     /** The state packages of the core's features and their helper types, relative to {@code node.core}. */
     private static final String[] CORE_DATA = {
+        "discovery.state",
         "forwarding.state",
         "gateway.state",
         "gossip.state",
@@ -120,6 +122,15 @@ final class PackageTable {
                 "consensus.machine",
                 "maglev",
                 "net");
+        pure(
+                "consensus.discovery",
+                "consensus.machine",
+                "consensus.model",
+                "consensus.plan",
+                "consensus.pool",
+                "consensus.revision",
+                "maglev",
+                "net");
         pure("ovs.flow", "net");
         pure("ovs.packet", "ovs.flow", "maglev", "net");
         pure("ovs.hash", "maglev", "net");
@@ -135,7 +146,8 @@ final class PackageTable {
         coreData("forwarding.state", "report.state", "memo", "time");
         coreData("gossip.state", "health.state", "install.state", "report.state", "time");
         coreData("network.state", "forwarding.state", "memo", "time");
-        coreData("leader.state", "gossip.state", "health.state", "install.state", "memo", "time");
+        coreData("discovery.state", "time");
+        coreData("leader.state", "discovery.state", "gossip.state", "health.state", "install.state", "memo", "time");
         coreData("install.state", "network.state", "report.state", "memo", "time");
         coreData("state", CORE_DATA);
         coreLogic("network");
@@ -147,7 +159,8 @@ final class PackageTable {
         coreLogic("leader", "forwarding", "install", "report");
         coreLogic("health", "forwarding", "install", "network", "report");
         coreLogic("gossip", "health", "report");
-        coreLogic("raft", "gateway", "health", "install", "leader", "vip");
+        coreLogic("discovery", "report");
+        coreLogic("raft", "discovery", "gateway", "health", "install", "leader", "vip");
         coreLogic("query", "leader", "network", "report");
         pure("node.core", with(new String[] {"node.core"}, OUTSIDE_CORE));
 
@@ -243,6 +256,8 @@ final class PackageTable {
                         "maglev",
                         "net")
                 .with(PROTOBUF, GRPC, NETTY, "com.github.benmanes.caffeine.cache", "org.xbill.DNS");
+        shell("node.dns", "node.core", "consensus.discovery", "consensus.model", "maglev", "net")
+                .with("org.xbill.DNS");
         shell("node.tls", "text", "consensus.machine", "consensus.model", "net").with(SLF4J);
         shell(
                         "node.peer",
@@ -329,6 +344,7 @@ final class PackageTable {
         shell(
                         "node.shell",
                         "node.core",
+                        "node.dns",
                         "node.state",
                         "node.announce",
                         "consensus.log",

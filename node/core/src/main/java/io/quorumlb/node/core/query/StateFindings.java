@@ -8,6 +8,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.install.state.RepairState;
 import io.quorumlb.node.core.leader.LeaderStepDown;
+import io.quorumlb.node.core.report.DiscoveryProblems;
 import io.quorumlb.node.core.report.NodeProblems;
 import io.quorumlb.node.core.report.UnobservedMembers;
 import io.quorumlb.node.core.report.state.DoctorFinding;
@@ -63,6 +64,8 @@ public final class StateFindings {
         findings.checkSlotFunction(now);
         state.datapath().setup().database().ifPresent(findings::checkDatabase);
         findings.checkBgpSessions();
+        DiscoveryProblems.all(state.cluster())
+                .forEach(message -> findings.found.add(new DoctorFinding("", FindingCode.DNS_PROBLEM, message)));
         LeaderStepDown.gossipQuorumLoss(state, now)
                 .ifPresent(loss -> findings.add(FindingCode.DEAF_LEADER, "the leader " + loss));
         new UnobservedMembers(state, now)

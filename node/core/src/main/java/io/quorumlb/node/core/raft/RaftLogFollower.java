@@ -8,6 +8,7 @@ import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.node.core.discovery.DnsDiscovery;
 import io.quorumlb.node.core.gateway.GatewayAssignment;
 import io.quorumlb.node.core.health.ProbeScheduler;
 import io.quorumlb.node.core.install.FlowReconciler;
@@ -68,6 +69,7 @@ public final class RaftLogFollower {
         // None of these may roll the new state back: the node would never apply another entry.
         HealthHistory.onLogAdvanced(step, old, cluster);
         Containment.once(step, "replicated clock", () -> ReplicatedClockDriver.onLogAdvanced(step, old, cluster));
+        Containment.once(step, "DNS problems", () -> DnsDiscovery.onLogAdvanced(step, old, cluster));
         Containment.once(step, "gateway history", () -> GatewayAssignment.onLogAdvanced(step, old, cluster));
         Containment.once(step, "change logging", () -> logChanges(step, old, cluster));
     }

@@ -14,8 +14,9 @@ import java.util.List;
  * @param eligible the members that receive traffic in the current generation
  * @param empty true if no member is eligible, or the pool was empty and has not regained its minimum number of eligible
  *     members
+ * @param dnsProblem true if the members differ from the pool's DNS name
  */
-public record PoolMembers(Pool pool, int configured, int eligible, boolean empty) {
+public record PoolMembers(Pool pool, int configured, int eligible, boolean empty, boolean dnsProblem) {
     /** Returns the counts of all pools, by ID. */
     public static List<PoolMembers> of(ClusterState cluster) {
         return cluster.model().pools().values().stream()
@@ -29,6 +30,11 @@ public record PoolMembers(Pool pool, int configured, int eligible, boolean empty
                 .map(List::size)
                 .orElse(0);
         List<Member> present = cluster.model().presentMembersOf(pool.id());
-        return new PoolMembers(pool, present.size(), eligible, eligible == 0 || cluster.empty(pool.id()));
+        return new PoolMembers(
+                pool,
+                present.size(),
+                eligible,
+                eligible == 0 || cluster.empty(pool.id()),
+                cluster.discoveryProblems().containsKey(pool.id()));
     }
 }

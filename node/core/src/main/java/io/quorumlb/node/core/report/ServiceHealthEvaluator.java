@@ -69,6 +69,8 @@ public final class ServiceHealthEvaluator {
         List<String> reasons = new ArrayList<>();
         forwarding.defect(listener).ifPresent(reasons::add);
         State found = evaluate(listener, pool, nodes, reasons);
+        // The last members keep serving, so this does not change the state.
+        DiscoveryProblems.of(cluster, listener.poolId()).ifPresent(reasons::add);
         return new ServiceHealth(
                 listener, found, pool.serving, pool.desired, nodes.size(), reasons, pool.sinceMillis, vip);
     }

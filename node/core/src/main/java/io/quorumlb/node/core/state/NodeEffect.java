@@ -2,12 +2,14 @@ package io.quorumlb.node.core.state;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.DnsSource;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.health.state.ProbeTarget;
+import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.packet.AddressFrame;
@@ -84,6 +86,13 @@ public sealed interface NodeEffect {
 
     /** Computes the digest of the committed state at a Raft index. Results in {@link NodeEvent.StateDigestComputed}. */
     record ComputeStateDigest(long index, ClusterState state) implements NodeEffect {}
+
+    /**
+     * Resolves a pool's DNS name. Results in {@link NodeEvent.NameResolved}.
+     *
+     * @param askedAt matches the result to the request
+     */
+    record ResolveName(int poolId, MonotonicTime askedAt, DnsSource source) implements NodeEffect {}
 
     /** Sends frames out of a switch port. Has no result. */
     record SendFrames(int port, List<AddressFrame> frames) implements NodeEffect {

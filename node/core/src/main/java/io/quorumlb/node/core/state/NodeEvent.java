@@ -6,6 +6,7 @@ import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.discovery.state.DnsResult;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.network.state.Attachment;
@@ -107,6 +108,9 @@ public sealed interface NodeEvent {
 
     /** The digest of the committed state was computed. */
     record StateDigestComputed(CommittedDigest digest) implements NodeEvent {}
+
+    /** The query for a pool's DNS name finished. */
+    record NameResolved(NodeEffect.ResolveName query, DnsResult result) implements NodeEvent {}
 
     /** A flow dump failed, so the switch's contents are unknown. */
     record SwitchFailed(String reason) implements NodeEvent {}

@@ -124,7 +124,8 @@ public final class ManifestCodec {
     private CreateMember member(io.quorumlb.proto.v1.Member message) {
         String name = message.getPool() + "/" + message.getName();
         String path = "members[%s]".formatted(name);
-        var cleared = message.toBuilder().clearId().clearRevision().clearCeiling();
+        var cleared =
+                message.toBuilder().clearId().clearRevision().clearCeiling().clearDiscovery();
         if (!message.hasWeight()) {
             cleared.setWeight(weights.getOrDefault(name, Commands.WEIGHT_DEFAULT));
         }
@@ -212,7 +213,7 @@ public final class ManifestCodec {
     public static ExportResponse export(ClusterState cluster, ExportRequest request) {
         LabelSelector selector = ListQuery.selector(request.getLabelSelector());
         return ExportResponse.newBuilder()
-                .setSite(toWire(Manifest.of(cluster.model()).select(selector)))
+                .setSite(toWire(Manifest.of(cluster.model()).withoutDiscovered().select(selector)))
                 .setRevision(cluster.revision())
                 .build();
     }

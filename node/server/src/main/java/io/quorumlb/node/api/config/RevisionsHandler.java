@@ -145,6 +145,7 @@ public final class RevisionsHandler {
                 write.map(WriteRecord::author)
                         .map(RevisionsHandler::describeWrite)
                         .orElse("write by an unknown caller");
+            case DNS -> "the members followed DNS";
             case TIME -> "timer expired";
             case TRIAL -> "the new health monitor passed its trial";
             case UPGRADE -> "all nodes built the requested table";

@@ -41,7 +41,9 @@ final class RollbackHandler {
         requirePossible(cluster, pool, target);
         List<MemberRollback> members = new ArrayList<>();
         List<Command.Edit> edits = new ArrayList<>();
-        cluster.model().presentMembersOf(pool.id()).forEach(member -> addEdits(pool, member, target, members, edits));
+        cluster.model().presentMembersOf(pool.id()).stream()
+                .filter(member -> member.discovery().isEmpty())
+                .forEach(member -> addEdits(pool, member, target, members, edits));
         if (!UpgradeHandler.isDesired(pool, target.algorithm(), target.slots())) {
             edits.add(new Command.PreparePoolUpgrade(pool.name(), target.algorithm(), target.slots()));
         }

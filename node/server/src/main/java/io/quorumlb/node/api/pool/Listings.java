@@ -11,6 +11,7 @@ import io.quorumlb.consensus.plan.RetentionRules;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
+import io.quorumlb.consensus.wire.DiscoveryCodec;
 import io.quorumlb.consensus.wire.LoadBalancerCodec;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.consensus.wire.MonitorCodec;
@@ -68,6 +69,7 @@ public final class Listings {
                 .setNextPageToken(page.next())
                 .addAllPools(page.objects().stream().map(ModelCodec::toWire).toList())
                 .addAllHandovers(RunningHandovers.of(state.cluster(), page.objects()))
+                .addAllDiscoveryProblems(DiscoveryCodec.problems(state.cluster(), page.objects()))
                 .build();
     }
 

@@ -89,7 +89,11 @@ public final class Commands {
 
     public static Command of(CreateMemberRequest request) {
         requirePresent("member", request.hasMember());
-        var message = request.getMember().toBuilder().clearId().clearRevision().clearCeiling();
+        var message = request.getMember().toBuilder()
+                .clearId()
+                .clearRevision()
+                .clearCeiling()
+                .clearDiscovery();
         if (!message.hasWeight()) {
             message.setWeight(WEIGHT_DEFAULT);
         }

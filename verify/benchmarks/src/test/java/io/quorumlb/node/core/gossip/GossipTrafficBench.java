@@ -102,6 +102,7 @@ final class GossipTrafficBench {
                 ClusterNodes.none(),
                 new TreeMap<>(),
                 IdMap.empty(),
+                IdMap.empty(),
                 SlotHashing.INITIAL,
                 RequestCache.none(),
                 Timers.none(),

@@ -1,7 +1,9 @@
 package io.quorumlb.node.core.leader.state;
 
 import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.discovery.state.NameWatch;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
@@ -25,6 +27,7 @@ import java.util.TreeSet;
  * @param nextTagProposal the earliest time of the next proposal of a connection tag
  * @param nextFailureRecord the earliest time of the next proposal of the failed nodes without gateways
  * @param nextHandoverCheck the next check of connection handovers and pool upgrades
+ * @param dnsNames the state of the pools' DNS names, by pool ID
  * @param learningSince the handover revisions that this leader has seen during UDP learning, with the time
  * @param listenerMove the wait for the nodes to track changed listeners
  * @param taggedSince the time at which this process first saw the cluster's connection tag
@@ -43,6 +46,7 @@ public record LeaderTaskState(
         MonotonicTime nextTagProposal,
         MonotonicTime nextFailureRecord,
         MonotonicTime nextHandoverCheck,
+        IdMap<NameWatch> dnsNames,
         SortedMap<Long, MonotonicTime> learningSince,
         Optional<ListenerMove> listenerMove,
         Optional<MonotonicTime> taggedSince,
@@ -75,6 +79,7 @@ public record LeaderTaskState(
                 now,
                 now,
                 now,
+                IdMap.empty(),
                 new TreeMap<>(),
                 Optional.empty(),
                 Optional.empty(),
@@ -88,6 +93,7 @@ public record LeaderTaskState(
         left.addAll(leaderless.keySet());
         return with().noGossipQuorumSince(Optional.empty())
                 .proposed(Optional.empty())
+                .dnsNames(IdMap.empty())
                 .noneServingSince(Optional.empty())
                 .leaderless(new TreeMap<>())
                 .steppedDownFor(left)

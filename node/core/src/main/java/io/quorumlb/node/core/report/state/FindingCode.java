@@ -245,6 +245,12 @@ public enum FindingCode {
             "This is a bug: report it with this message. The pool or listener keeps its installed flows"
                     + " but gets no updates; all others are unaffected. Revert its last change with 'lbctl undo', or"
                     + " delete it."),
+    DNS_PROBLEM(
+            "dns-problem",
+            Severity.WARNING,
+            "A pool's members do not follow its DNS name: the query fails, an address is unusable, or a change is held back.",
+            "Correct the records or the DNS servers, which every node must reach, or follow the message. The last"
+                    + " members keep serving meanwhile."),
     MEMBERS_UNOBSERVED(
             "members-unobserved",
             Severity.ERROR,

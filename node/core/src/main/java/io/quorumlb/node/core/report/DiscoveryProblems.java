@@ -1,0 +1,28 @@
+package io.quorumlb.node.core.report;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.model.DnsSource;
+import io.quorumlb.consensus.model.FollowedPool;
+import java.util.List;
+import java.util.Optional;
+
+/** Describes the committed discovery problems for status and the doctor. */
+public final class DiscoveryProblems {
+    private DiscoveryProblems() {}
+
+    /** Returns one message for each pool whose members differ from its DNS name. */
+    public static List<String> all(ClusterState cluster) {
+        return cluster.discoveryProblems().keySet().stream()
+                .flatMap(id -> of(cluster, id).stream())
+                .toList();
+    }
+
+    /** Returns the problem of a pool, or of the pool that it follows. */
+    static Optional<String> of(ClusterState cluster, int poolId) {
+        return FollowedPool.source(cluster.model(), poolId)
+                .flatMap(pool -> cluster.discoveryProblems()
+                        .find(pool.id())
+                        .map(problem -> "DNS name %s of pool %s: %s"
+                                .formatted(pool.dns().map(DnsSource::name).orElse(""), pool.name(), problem)));
+    }
+}
