@@ -6,6 +6,8 @@ import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
@@ -29,6 +31,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
 public final class Pem {
     /** The size limit for PEM files: four times a typical system CA bundle. */
     public static final int FILE_BYTES_MAX = 1 << 20;
+
+    /** The system CA bundles of Debian, Alpine and Red Hat, including CAs added by an administrator. */
+    private static final List<Path> SYSTEM_CA_BUNDLES =
+            List.of(Path.of("/etc/ssl/certs/ca-certificates.crt"), Path.of("/etc/pki/tls/certs/ca-bundle.crt"));
 
     private static final List<String> ALGORITHMS = List.of("EC", "RSA", "EdDSA");
     private static final Pattern KEY =
@@ -65,6 +71,18 @@ public final class Pem {
             // Reported below.
         }
         throw new CertificateException("no readable PEM certificate found");
+    }
+
+    /** Trusts the system's CA bundle, or the JDK's default trust store if there is none. */
+    public static X509ExtendedTrustManager systemTrustManager() throws GeneralSecurityException, IOException {
+        for (Path file : SYSTEM_CA_BUNDLES) {
+            if (Files.isReadable(file)) {
+                return trustManager(certificates(Files.readAllBytes(file)));
+            }
+        }
+        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+        factory.init((KeyStore) null);
+        return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     }
 
     /** Returns a PKIX trust manager that trusts only the given CAs. */

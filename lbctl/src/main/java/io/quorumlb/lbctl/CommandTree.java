@@ -100,6 +100,11 @@ import io.quorumlb.lbctl.simulate.MaglevSimulate;
 import io.quorumlb.lbctl.vip.VipList;
 import io.quorumlb.lbctl.vip.VipMoveCommand;
 import io.quorumlb.lbctl.vip.VipRebalance;
+import io.quorumlb.lbctl.webhook.WebhookCreate;
+import io.quorumlb.lbctl.webhook.WebhookDelete;
+import io.quorumlb.lbctl.webhook.WebhookList;
+import io.quorumlb.lbctl.webhook.WebhookSet;
+import io.quorumlb.lbctl.webhook.WebhookTestCommand;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -191,6 +196,7 @@ final class CommandTree {
                     "Cluster administration",
                     new Noun("cluster", "Inspect and manage the cluster.", CommandTree::cluster),
                     new Noun("node", "Manage cluster nodes.", CommandTree::node),
+                    new Noun("webhook", "Send state changes to HTTP receivers.", CommandTree::webhook),
                     new Verb("backup", Backup::new),
                     new Noun("ca", "Manage the CA and issue certificates.", CommandTree::ca)),
             new Section(
@@ -215,6 +221,15 @@ final class CommandTree {
                 new Verb("show", ServiceShow::new),
                 new Verb("create", ServiceCreate::new),
                 new Verb("delete", ServiceDelete::new));
+    }
+
+    private static List<Verb> webhook() {
+        return List.of(
+                new Verb("list", WebhookList::new),
+                new Verb("create", WebhookCreate::new),
+                new Verb("set", WebhookSet::new),
+                new Verb("test", WebhookTestCommand::new),
+                new Verb("delete", WebhookDelete::new));
     }
 
     private static List<Verb> vip() {

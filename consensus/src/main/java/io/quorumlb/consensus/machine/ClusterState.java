@@ -24,6 +24,7 @@ import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.consensus.revision.Revision;
 import io.quorumlb.consensus.revision.RevisionHistory;
 import io.quorumlb.consensus.revision.Timers;
+import io.quorumlb.consensus.webhook.Webhooks;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
@@ -56,6 +57,7 @@ import java.util.TreeSet;
  * @param featureLevel the level that every node supports; 0 until one is committed. Any change to how {@code apply}
  *     treats an entry that a released version knows must be conditional on this level
  * @param revisions the recent configuration changes, each with its reverse delta
+ * @param webhooks the webhooks and their undelivered events
  * @param ownership the owners of the VIPs inside segments, and the nodes' MAC addresses
  * @param handovers the state of the replicated connection table
  */
@@ -74,6 +76,7 @@ public record ClusterState(
         Timers timers,
         int featureLevel,
         RevisionHistory revisions,
+        Webhooks webhooks,
         Ownership ownership,
         Handovers handovers)
         implements ClusterStateBuilder.With {
@@ -112,6 +115,7 @@ public record ClusterState(
                 Timers.none(),
                 0,
                 RevisionHistory.none(),
+                Webhooks.NONE,
                 Ownership.NONE,
                 Handovers.NONE);
     }

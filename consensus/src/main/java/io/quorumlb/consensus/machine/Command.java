@@ -30,6 +30,7 @@ import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.consensus.revision.MemberTimers;
+import io.quorumlb.consensus.webhook.WebhookCommand;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotFunction;
@@ -340,6 +341,9 @@ public sealed interface Command {
         }
     }
 
+    /** Changes webhooks or their queues. The configuration revision does not change. */
+    record OnWebhooks(WebhookCommand command) implements Command {}
+
     /** Whether a node may receive traffic. */
     enum Service {
         IN,
@@ -576,6 +580,7 @@ public sealed interface Command {
         return switch (this) {
             case CommitGeneration commit -> commit.withAtMillis(millis);
             case SyncDiscovered sync -> sync.withAtMillis(millis);
+            case OnWebhooks(var command) -> new OnWebhooks(command.proposedAt(millis));
             case TrackSlots(var planned) -> new TrackSlots(planned.withAtMillis(millis));
             case AssignVips assign -> new AssignVips(assign.assignments(), assign.lost(), assign.reason(), millis);
             default -> this;

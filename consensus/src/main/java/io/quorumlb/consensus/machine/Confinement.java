@@ -166,9 +166,14 @@ final class Confinement {
                     "cannot set a check for %s that uses a client certificate of the nodes: ask an operator"
                             .formatted(path));
         }
-        if (object instanceof Pool pool && !pool.dns().equals(before.pools().find(pool.id()).flatMap(Pool::dns))) {
-return forbid(path + ".dns", "cannot change the DNS name of %s, whose members would have no labels: ask an operator".formatted(path)); }
-return first(
+        if (object instanceof Pool pool
+                && !pool.dns().equals(before.pools().find(pool.id()).flatMap(Pool::dns))) {
+            return forbid(
+                    path + ".dns",
+                    "cannot change the DNS name of %s, whose members would have no labels: ask an operator"
+                            .formatted(path));
+        }
+        return first(
                 related(object, after),
                 other -> after.object(other.kind(), other.name())
                         .filter(this::isForeign)

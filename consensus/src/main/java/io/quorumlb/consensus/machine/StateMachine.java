@@ -44,7 +44,7 @@ public final class StateMachine {
      */
     public static ApplyResult apply(ClusterState state, Command command, Runnable checkpoint) {
         ApplyResult applied = dispatch(state, command, checkpoint);
-        ClusterState next = HandoverUpdate.after(state, applied.state());
+        ClusterState next = MemberEvents.publish(state, HandoverUpdate.after(state, applied.state()));
         boolean recorded = next.revision() != state.revision() && next.featureLevel() >= REVISIONS_SINCE;
         return new ApplyResult(recorded ? next.with(revision(state, next, command)) : next, applied.outcome());
     }
@@ -94,6 +94,7 @@ public final class StateMachine {
             case Command.SetMaintenance set -> NodeServiceCommands.setMaintenance(state, set);
             case Command.AssignGateways assign -> GatewayAssignments.assign(state, assign);
             case Command.AssignVips assign -> OwnershipCommands.assign(state, assign);
+            case Command.OnWebhooks(var change) -> WebhookCommands.apply(state, change);
             case Command.SetNodeLinks set -> OwnershipCommands.setLinks(state, set);
             case Command.CommitGeneration commit -> GenerationCommits.commit(state, commit);
             case Command.Requested write -> IdempotentWrites.apply(state, write, checkpoint);

@@ -17,7 +17,7 @@ public final class ObjectName {
      *
      * @throws IllegalArgumentException naming the field and the value, and suggesting a valid name
      */
-    static String require(String field, String name) {
+    public static String require(String field, String name) {
         if (!isValid(name, ObjectName::isWide)) {
             String suggestion = suggestion(name);
             throw new IllegalArgumentException(

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.consensus.wire.WebhookCodec;
 import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.proto.v1.VotingRole;
@@ -167,6 +168,12 @@ public record ClusterBootstrap(String identity, SortedSet<NodeId> nodes) {
                     .setId(node.id().value())
                     .setAddress(node.address().toString())
                     .setRole(VotingRole.VOTING_ROLE_VOTER)));
+        }
+        if (snapshot.hasWebhooks()) {
+            // The old cluster may have used the next message numbers, and receivers would discard them as duplicates.
+            snapshot.getWebhooksBuilder()
+                    .getWebhooksBuilderList()
+                    .forEach(webhook -> webhook.setStream(WebhookCodec.stream(identity + " " + webhook.getName())));
         }
         BackupFile initial = BackupFile.of(state.header(), snapshot.build().toByteArray());
         DurableFiles.createDirectories(directory);

@@ -72,6 +72,7 @@ public final class EntryCodec {
             case Command.SetMaintenance set -> entry.setSetMaintenance(NodesCodec.toWire(set));
             case Command.AssignGateways assign -> entry.setAssignGateways(toWire(assign));
             case Command.AssignVips assign -> entry.setAssignVips(OwnershipCodec.toWire(assign));
+            case Command.OnWebhooks(var change) -> entry.setWebhook(WebhookCodec.toWire(change));
             case Command.SetNodeLinks set -> entry.setSetNodeLinks(OwnershipCodec.toWire(set));
             case Command.CommitGeneration commit -> entry.setCommitGeneration(toWire(commit));
             case Command.Requested(var origin, var request) ->
@@ -207,6 +208,7 @@ public final class EntryCodec {
             case SET_MAINTENANCE -> NodesCodec.fromWire(entry.getSetMaintenance());
             case ASSIGN_GATEWAYS -> fromWire(entry.getAssignGateways());
             case ASSIGN_VIPS -> OwnershipCodec.fromWire(entry.getAssignVips());
+            case WEBHOOK -> new Command.OnWebhooks(WebhookCodec.fromWire(entry.getWebhook()));
             case SET_NODE_LINKS -> OwnershipCodec.fromWire(entry.getSetNodeLinks());
             case COMMIT_GENERATION -> fromWire(entry.getCommitGeneration());
             case SET_SLOT_FUNCTION ->

@@ -61,6 +61,7 @@ public final class SnapshotCodec {
         message.addAllDiscoveryProblems(
                 DiscoveryCodec.problems(state, model.pools().values()));
         message.addAllMovedGateways(EntryCodec.toWire(state.movedGateways()));
+        WebhookSnapshotCodec.toWire(state.webhooks(), message);
         OwnershipCodec.toWire(state.ownership(), message);
         HandoverCodec.toWire(state.handovers(), message);
         OriginCodec.toWire(state.requests(), message);
@@ -114,6 +115,7 @@ public final class SnapshotCodec {
                 TimersCodec.fromWire(message.getTimersList()),
                 featureLevel,
                 RevisionCodec.fromWire(message.getRevisionsList()),
+                WebhookSnapshotCodec.fromWire(message.getWebhooks()),
                 OwnershipCodec.fromWire(message),
                 HandoverCodec.fromWire(message));
     }

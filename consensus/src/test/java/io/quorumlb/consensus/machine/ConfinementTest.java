@@ -1,6 +1,5 @@
 package io.quorumlb.consensus.machine;
 
-import io.quorumlb.consensus.model.DnsSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.ConfigObject;
+import io.quorumlb.consensus.model.DnsSource;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.Member;
@@ -102,16 +102,20 @@ class ConfinementTest {
     }
 
     @Test
-void onlyAnOperatorGivesAPoolADnsName() {
-var monitor = TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofSeconds(1), 1, 1);
-var create = new Command.CreatePool(TestObjects.pool(0, "web", HashAlgoVersion.V2, 256, monitor).withDns(Optional.of(DnsSource.withDefaults("web.test", 80))).withMeta(ObjectMeta.NONE.withLabels(new Labels(new TreeMap<>(Map.of("team", "a"))))));
+    void onlyAnOperatorGivesAPoolADnsName() {
+        var monitor = TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofSeconds(1), 1, 1);
+        var create = new Command.CreatePool(TestObjects.pool(0, "web", HashAlgoVersion.V2, 256, monitor)
+                .withDns(Optional.of(DnsSource.withDefaults("web.test", 80)))
+                .withMeta(ObjectMeta.NONE.withLabels(new Labels(new TreeMap<>(Map.of("team", "a"))))));
 
-Outcome outcome = StateMachine.apply(ClusterState.empty().withFeatureLevel(2), asTenant(LabelSelector.parse("team=a"), create)).outcome();
+        Outcome outcome = StateMachine.apply(
+                        ClusterState.empty().withFeatureLevel(2), asTenant(LabelSelector.parse("team=a"), create))
+                .outcome();
 
-assertTrue(outcome.toString().contains("cannot change the DNS name"), outcome::toString);
-}
+        assertTrue(outcome.toString().contains("cannot change the DNS name"), outcome::toString);
+    }
 
-@Test
+    @Test
     void onlyAnOperatorGivesAPoolAClientCertificate() {
         var check = new MonitorCheck.Tls(new ProbeTls(new ProbeTls.Trust.SystemCas(), "", "probe"));
         var create = new Command.CreatePool(TestObjects.pool(

@@ -18,6 +18,9 @@ import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.consensus.webhook.TestWebhooks;
+import io.quorumlb.consensus.webhook.WebhookQueue;
+import io.quorumlb.consensus.webhook.Webhooks;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.consensus.wire.StateDigest;
 import io.quorumlb.net.IpAddress;
@@ -25,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -79,6 +83,27 @@ class ClusterBootstrapTest {
         BackupFile again = BackupFile.read(backup(state, 7).write(Optional.empty()), Optional.empty());
         assertEquals(state, ClusterBootstrap.state(again));
         assertEquals(StateDigest.of(state).hex(), again.digest());
+    }
+
+    @Test
+    void eachRestoreStartsNewWebhookStreamsThatAreEqualOnAllNodes() throws IOException {
+        WebhookQueue queue = WebhookQueue.empty(TestWebhooks.webhook("ops"), 1).appendTest(5);
+        BackupFile backup = backup(ClusterState.empty().withFeatureLevel(2).withWebhooks(Webhooks.NONE.put(queue)), 7);
+        List<Long> streams = new ArrayList<>();
+        for (String identity : List.of("first", "first", "second")) {
+            Path node = directory.resolve("n" + streams.size());
+            ClusterBootstrap.restore(node, backup);
+            ClusterBootstrap.completeRestore(node, identity);
+            WebhookQueue restored = ClusterBootstrap.state(
+                            ClusterBootstrap.initialState(node, identity).orElseThrow())
+                    .webhooks()
+                    .find("ops")
+                    .orElseThrow();
+            assertEquals(queue, restored.withStream(1));
+            streams.add(restored.stream());
+        }
+        assertEquals(streams.get(0), streams.get(1));
+        assertNotEquals(streams.get(0), streams.get(2));
     }
 
     @Test

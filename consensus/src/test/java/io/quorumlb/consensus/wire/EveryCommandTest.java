@@ -10,6 +10,7 @@ import io.quorumlb.consensus.machine.RandomCommands;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.webhook.WebhookCommand;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.proto.v1.Batch;
 import io.quorumlb.proto.v1.LogEntry;
@@ -38,6 +39,7 @@ class EveryCommandTest {
                         new Command.SetSlotFunction(SlotFunction.DP_HASH),
                         new Command.MoveListeners(7),
                         new Command.SyncDiscovered(1, 2, 3, List.of(), "no response", 4),
+                        new Command.OnWebhooks(new WebhookCommand.Delete("ops")),
                         new Command.SetFailedNodes(new TreeSet<>(List.of(new NodeId("n3")))),
                         new Command.RemoveNode(new NodeId("n4")),
                         new Command.AssignGateways(moves, moves, "nothing moves"))

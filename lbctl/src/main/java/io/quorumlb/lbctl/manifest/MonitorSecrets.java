@@ -10,7 +10,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The probe settings that may contain secrets: dialogues that send text, and all headers not known to be harmless.
+ * The settings that may contain secrets: webhooks, probe dialogues that send text, and all probe headers not known to
+ * be harmless.
  *
  * @param names the settings, with their pools
  * @param redacted the state with these settings removed
@@ -28,6 +29,8 @@ record MonitorSecrets(List<String> names, ClusterSnapshot redacted) {
         redacted.getRevisionsBuilderList()
                 .forEach((SnapshotRevision.Builder revision) ->
                         revision.getPoolsBuilderList().forEach(pool -> strip(pool, found)));
+        state.getWebhooks().getWebhooksList().forEach(webhook -> found.add("webhook " + webhook.getName()));
+        redacted.clearWebhooks();
         return new MonitorSecrets(List.copyOf(found), redacted.build());
     }
 

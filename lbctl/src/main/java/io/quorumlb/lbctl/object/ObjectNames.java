@@ -7,6 +7,7 @@ import io.quorumlb.proto.v1.ListLoadBalancersRequest;
 import io.quorumlb.proto.v1.ListLoadBalancersResponse;
 import io.quorumlb.proto.v1.ListPrefixListsRequest;
 import io.quorumlb.proto.v1.ListPrefixListsResponse;
+import io.quorumlb.proto.v1.ListWebhooksRequest;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.LoadBalancer;
 import io.quorumlb.proto.v1.NodeStatus;
@@ -14,6 +15,7 @@ import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.PrefixList;
 import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.proto.v1.Vip;
+import io.quorumlb.proto.v1.WebhookStatus;
 import java.util.List;
 import java.util.function.Function;
 
@@ -38,6 +40,11 @@ public final class ObjectNames {
             case "LISTENER", "SERVICE" ->
                 names(session.read(ObjectPages.listeners()).getListenersList(), Listener::getName);
             case "OWNED-VIP" -> names(session.read(ObjectPages.vips("")).getVipsList(), Vip::getAddress);
+            case "WEBHOOK" ->
+                names(
+                        session.query(stub -> stub.listWebhooks(ListWebhooksRequest.getDefaultInstance()))
+                                .getWebhooksList(),
+                        WebhookStatus::getName);
             case "LB" -> loadBalancers(session);
             case "PREFIX-LIST" -> prefixLists(session);
             case "SEGMENT" -> names(session.read(ObjectPages.segments()).getSegmentsList(), Segment::getName);

@@ -101,6 +101,13 @@ public class DurationConverter implements ITypeConverter<Duration> {
         }
     }
 
+    /** Parses the timeout of a webhook delivery. */
+    public static final class Delivery extends DurationConverter {
+        Delivery() {
+            super(SHORT, "1s", "60s");
+        }
+    }
+
     /** Parses a half-life. */
     static final class HalfLife extends DurationConverter {
         HalfLife() {

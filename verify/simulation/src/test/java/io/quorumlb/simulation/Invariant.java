@@ -66,6 +66,8 @@ enum Invariant {
     NO_VIP_FAILBACK,
     /** A discovered member is drained only after the hold time and while another serves, and the members reach the records. */
     MEMBERS_FOLLOW_DNS,
+    /** A webhook receives every event in order, unless a later message reports it as lost. */
+    WEBHOOKS_IN_ORDER_WITHOUT_SILENT_LOSS,
     /** Foreign flows are never modified. */
     FOREIGN_FLOWS_STAY,
     /** The rate of generations stays bounded. */

@@ -126,6 +126,7 @@ final class InvariantChecker {
             long generation = generation(canon.latest());
             boolean sameTables = sameTables(canon.latest(), state);
             if (canon.applied(node.id, index, state)) {
+                world.webhooks.committed(state);
                 vips.committed(index, state);
                 committed(node, index, generation(state) != generation, sameTables);
             }

@@ -20,6 +20,7 @@ import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.core.webhook.StatusEvents;
 import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.ovs.packet.NeighbourUpdate;
 import java.time.Duration;
@@ -102,6 +103,8 @@ final class SimEffectPerformer {
                         dice.millis(1, 50),
                         new NodeEvent.StateDigestComputed(new CommittedDigest(index, StateDigest.of(committed))));
             case NodeEffect.TakeFingerprint take -> node.ovs.fingerprint(take, answer());
+            case NodeEffect.SendWebhook send -> world.webhooks.send(send, answer());
+            case NodeEffect.ObserveStatus(var state) -> later(Duration.ofMillis(5), StatusEvents.observe(state));
             case NodeEffect.PullTable pull -> new SimTableTransfer(world, node, dice, pull).start();
             case NodeEffect.ResolveName query -> {
                 Consumer<NodeEvent> result = answer();

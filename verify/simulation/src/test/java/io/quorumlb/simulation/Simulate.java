@@ -60,7 +60,7 @@ final class Simulate {
             System.err.println("invalid arguments: " + e.getMessage());
         }
         System.err.println(
-                "usage: simulate (SEED [--clients api|dns] [--transcript brief] | (--seeds COUNT | --minutes M) [--from SEED] [--reports N]) [--nodes N] [--profile any|connections|tunnels|power-loss|weights|checks|large] [--planted FAULT]");
+                "usage: simulate (SEED [--clients api|dns|webhooks] [--transcript brief] | (--seeds COUNT | --minutes M) [--from SEED] [--reports N]) [--nodes N] [--profile any|connections|tunnels|power-loss|weights|checks|large] [--planted FAULT]");
         System.err.println("       simulate --load NODES,... [--voters N]");
         return 64;
     }
@@ -76,9 +76,10 @@ final class Simulate {
     private Clients clients() {
         return switch (options.getOrDefault("--clients", "none")) {
             case "none" -> Clients.NONE;
+            case "webhooks" -> WebhookReceivers::subscribe;
             case "api" -> ApiClients.random(_ -> {});
             case "dns" -> DnsScenario.clients();
-            default -> throw new IllegalArgumentException("--clients must be none, api or dns");
+            default -> throw new IllegalArgumentException("--clients must be none, api, dns or webhooks");
         };
     }
 

@@ -173,6 +173,7 @@ final class Simulation {
             var _ = convergeForGood(ConvergenceBound.of(world.settings));
         }
         traffic.finish();
+        world.webhooks.finish();
         moveVip();
     }
 

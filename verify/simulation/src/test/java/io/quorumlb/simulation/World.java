@@ -31,6 +31,7 @@ final class World {
     final MemberHosts hosts;
     final ArpOracle arp = new ArpOracle(this);
     final ReportingHosts weights;
+    final WebhookReceivers webhooks;
     final BugInjector mischief;
     final SimLog log;
     final InvariantChecker checks;
@@ -50,6 +51,7 @@ final class World {
         this.hosts = new MemberHosts(dice.fork("hosts"));
         this.weights = new ReportingHosts(this, new SeededRandom(settings.seed()).fork("reported weights"));
         this.mischief = new BugInjector(this, planted);
+        this.webhooks = new WebhookReceivers(this, dice.fork("webhooks"));
         this.log = new SimLog(this, dice.fork("log"));
         this.checks = new InvariantChecker(this);
         for (NodeId id : SimTopology.nodes(settings.nodes())) {

@@ -17,6 +17,7 @@ import io.quorumlb.proto.v1.CreateMemberRequest;
 import io.quorumlb.proto.v1.CreatePoolRequest;
 import io.quorumlb.proto.v1.CreatePrefixListRequest;
 import io.quorumlb.proto.v1.CreateSegmentRequest;
+import io.quorumlb.proto.v1.CreateWebhookRequest;
 import io.quorumlb.proto.v1.DeleteCascadeRequest;
 import io.quorumlb.proto.v1.DeleteListenerRequest;
 import io.quorumlb.proto.v1.DeleteLoadBalancerRequest;
@@ -24,6 +25,7 @@ import io.quorumlb.proto.v1.DeleteMemberRequest;
 import io.quorumlb.proto.v1.DeletePoolRequest;
 import io.quorumlb.proto.v1.DeletePrefixListRequest;
 import io.quorumlb.proto.v1.DeleteSegmentRequest;
+import io.quorumlb.proto.v1.DeleteWebhookRequest;
 import io.quorumlb.proto.v1.DrainAction;
 import io.quorumlb.proto.v1.DrainMemberRequest;
 import io.quorumlb.proto.v1.DrainSpec;
@@ -62,12 +64,15 @@ import io.quorumlb.proto.v1.SetPoolMinEligibleRequest;
 import io.quorumlb.proto.v1.SetSlotFunctionRequest;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.SlotFunction;
+import io.quorumlb.proto.v1.TestWebhookRequest;
 import io.quorumlb.proto.v1.TransferLeadershipRequest;
 import io.quorumlb.proto.v1.UndoRequest;
 import io.quorumlb.proto.v1.UpdateMemberRequest;
 import io.quorumlb.proto.v1.UpdatePoolRequest;
+import io.quorumlb.proto.v1.UpdateWebhookRequest;
 import io.quorumlb.proto.v1.UpgradePoolRequest;
 import io.quorumlb.proto.v1.VotingRole;
+import io.quorumlb.proto.v1.WebhookSettings;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -157,6 +162,19 @@ final class WriteRequests {
             case "DeleteSegment" -> DeleteSegmentRequest.newBuilder().setName(segment);
             case "CreatePool" -> CreatePoolRequest.newBuilder().setPool(objects.pool(dice.pick(RequestObjects.POOLS)));
             case "DeletePool" -> DeletePoolRequest.newBuilder().setName(ownPool);
+            case "CreateWebhook" ->
+                CreateWebhookRequest.newBuilder()
+                        .setName("ops")
+                        .setSettings(WebhookSettings.newBuilder()
+                                .setUrl("http://receiver.test")
+                                .addSecrets(WebhookReceivers.SECRET)
+                                .setTimeoutMillis(1000));
+            case "UpdateWebhook" ->
+                UpdateWebhookRequest.newBuilder()
+                        .setName("ops")
+                        .setSettings(WebhookSettings.newBuilder().setMaxAttempts(1 + dice.below(3)));
+            case "TestWebhook" -> TestWebhookRequest.newBuilder().setName("ops");
+            case "DeleteWebhook" -> DeleteWebhookRequest.newBuilder().setName("ops");
             case "CompactPool" -> CompactPoolRequest.newBuilder().setPool(pool).setMovedMax(dice.below(256));
             case "UpdatePool" ->
                 UpdatePoolRequest.newBuilder()

@@ -31,6 +31,8 @@ import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.vip.VipConflicts;
 import io.quorumlb.node.core.vip.VipFailover;
+import io.quorumlb.node.core.webhook.StatusEvents;
+import io.quorumlb.node.core.webhook.WebhookDelivery;
 import java.time.Duration;
 import java.util.List;
 
@@ -138,6 +140,8 @@ public final class NodeCore {
                 HashFingerprint.onFailed(step, number, reason);
             case NodeEvent.SlotRuleRepaired(String difference) -> HashFingerprint.onRuleRepaired(step, difference);
             case NodeEvent.SlotRuleFailed(String reason) -> HashFingerprint.onRuleFailed(step, reason);
+            case NodeEvent.WebhookSent sent -> WebhookDelivery.onSent(step, sent);
+            case NodeEvent.StatusObserved(var changes) -> StatusEvents.onObserved(step, changes);
             case NodeEvent.TableTransferred result -> TableTransfers.onTransferred(step, result);
             case NodeEvent.TableTransferFailed(long number, String reason) ->
                 TableTransfers.onFailed(step, number, reason);

@@ -36,6 +36,8 @@ import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.vip.VipConflicts;
 import io.quorumlb.node.core.vip.VipFailover;
 import io.quorumlb.node.core.vip.VipVerification;
+import io.quorumlb.node.core.webhook.StatusEvents;
+import io.quorumlb.node.core.webhook.WebhookDelivery;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -82,6 +84,8 @@ enum StepPhase {
             new Task("connection tag", ConnectionTagChoice::tick),
             new Task("membership", MembershipChanges::tick),
             new Task("slot function choice", SlotFunctionChoice::tick),
+            new Task("status events", StatusEvents::tick),
+            new Task("webhook delivery", WebhookDelivery::tick),
             new Task("datapath probe", PeerPathProbe::tick),
             new Task("gateway assignment", GatewayAssignment::tick),
             new Task("VIP assignment", VipFailover::tick)),

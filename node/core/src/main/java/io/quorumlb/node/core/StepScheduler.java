@@ -70,6 +70,7 @@ final class StepScheduler {
                     NodeEvent.PoolsRead _,
                     NodeEvent.NetworkRead _,
                     NodeEvent.NameResolved _,
+                    NodeEvent.StatusObserved _,
                     NodeEvent.AnnouncementRead _,
                     NodeEvent.CertificatesChecked _ -> Urgency.ROUTINE;
             // The safe choice for a new kind of event.

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core;
 
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.webhook.DeliveryResult;
 import io.quorumlb.consensus.wire.StateDigest;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv6Address;
@@ -21,6 +22,7 @@ import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.Step;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.core.webhook.StatusEvents;
 import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.ovs.packet.NeighbourUpdate;
 import java.time.Duration;
@@ -80,6 +82,10 @@ public final class NodeDriver {
     /** Returns the result of a transfer of a peer's connection table. */
     Function<NodeEffect.PullTable, NodeEvent> transfers =
             pull -> new NodeEvent.TableTransferred(pull.number(), 0, pull.peerComplete());
+
+    /** Returns the result of a webhook delivery; empty if the receiver hangs. */
+    Function<NodeEffect.SendWebhook, Optional<NodeEvent>> receiver =
+            send -> Optional.of(send.finished(DeliveryResult.of(200)));
 
     /** True while the process stands still. */
     boolean frozen;
@@ -219,6 +225,8 @@ public final class NodeDriver {
             }
             case NodeEffect.ComputeStateDigest(long index, var committed) ->
                 deliver(new NodeEvent.StateDigestComputed(new CommittedDigest(index, StateDigest.of(committed))));
+            case NodeEffect.SendWebhook send -> receiver.apply(send).ifPresent(this::deliver);
+            case NodeEffect.ObserveStatus(var observed) -> deliver(StatusEvents.observe(observed));
             case NodeEffect.PullTable pull -> deliver(transfers.apply(pull));
             case NodeEffect.TakeFingerprint(long number, var _, var _) ->
                 deliver(new NodeEvent.FingerprintTaken(number, ovs.fingerprint));

@@ -74,6 +74,7 @@ public final class ControlEndpoint implements BindableService {
         var maintenance = new MaintenanceHandler(watch, links, nanoTime);
         var transfer = new LeadershipTransferHandler(watch, log, routes);
         new NodeRpcs(rpcs, watch, writes, offers, maintenance, transfer).register();
+        new WebhookRpcs(rpcs, watch).register();
         rpcs.linearizableRead();
     }
 

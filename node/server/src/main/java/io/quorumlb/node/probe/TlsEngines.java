@@ -10,10 +10,8 @@ import io.quorumlb.text.Pem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -24,17 +22,12 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Creates the TLS engines of probes. Trusted CAs are reloaded in the background every ten minutes. Thread-safe. */
 final class TlsEngines {
     private static final Duration RELOAD_INTERVAL = Duration.ofMinutes(10);
     private static final int CONTEXTS_MAX = 1000;
-
-    /** The system CA bundles of Debian, Alpine and Red Hat, including CAs added by an administrator. */
-    private static final List<Path> SYSTEM_CA_BUNDLES =
-            List.of(Path.of("/etc/ssl/certs/ca-certificates.crt"), Path.of("/etc/pki/tls/certs/ca-bundle.crt"));
 
     private final NoClientCertificate keys = new NoClientCertificate();
     private final ClientCertificates certificates;
@@ -111,19 +104,7 @@ final class TlsEngines {
             case Trust.AnyCertificate() -> Optional.empty();
             case Trust.CustomCa(var certificates) ->
                 Optional.of(Pem.trustManager(Pem.certificates(certificates.pem().getBytes(StandardCharsets.US_ASCII))));
-            case Trust.SystemCas() -> Optional.of(systemTrustManager());
+            case Trust.SystemCas() -> Optional.of(Pem.systemTrustManager());
         };
-    }
-
-    /** Trusts the system's CA bundle, or the JDK's default trust store if there is none. */
-    private static X509ExtendedTrustManager systemTrustManager() throws GeneralSecurityException, IOException {
-        for (Path file : SYSTEM_CA_BUNDLES) {
-            if (Files.isReadable(file)) {
-                return Pem.trustManager(Pem.certificates(Files.readAllBytes(file)));
-            }
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-        factory.init((KeyStore) null);
-        return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     }
 }

@@ -206,6 +206,7 @@ public final class Controller {
                                 () -> performer.map(EffectPerformer::events).orElseGet(TreeMap::new),
                                 adapters.log(),
                                 () -> LastCommit.millis(state().cluster())))
+                .withWebhooks(() -> state().cluster().webhooks())
                 .withSharedLinks(() -> SharedLinkCheck.of(state()));
     }
 

@@ -1,6 +1,7 @@
 package io.quorumlb.node.shell;
 
 import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.webhook.DeliveryResult;
 import io.quorumlb.net.PlainText;
 import io.quorumlb.node.core.discovery.state.DnsResult;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -73,6 +74,8 @@ final class EffectFailures {
                         new NodeEvent.ProposalFinished(command, new ProposeOutcome.Unknown("internal error: " + error));
                     case NodeEffect.ResolveName query ->
                         new NodeEvent.NameResolved(query, new DnsResult.Failed("internal error: " + error));
+                    case NodeEffect.SendWebhook send ->
+                        send.finished(DeliveryResult.failed("internal error: " + error));
                     case NodeEffect.ReadBarrier _ -> new NodeEvent.BarrierFinished(false);
                     case NodeEffect.ReadSwitch _, NodeEffect.ReadPools _ -> new NodeEvent.SwitchFailed(switchError);
                     case NodeEffect.ChangeSwitch _ -> new NodeEvent.ChangeUnconfirmed(switchError);

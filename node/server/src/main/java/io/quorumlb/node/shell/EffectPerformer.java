@@ -14,7 +14,9 @@ import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.report.state.CommittedDigest;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.node.core.webhook.StatusEvents;
 import io.quorumlb.node.dns.SourceResolver;
+import io.quorumlb.node.webhook.WebhookSender;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.install.Datapath;
@@ -63,6 +65,8 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
 
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("effect-", 0).factory());
+    private final ExecutorService platformThreads = Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("webhook-", 0).factory());
     private final Semaphore probes = new Semaphore(PROBES_IN_FLIGHT_MAX);
     private final Semaphore pathProbes = new Semaphore(PATH_PROBES_IN_FLIGHT_MAX);
     private final Semaphore corrections = new Semaphore(CORRECTIONS_IN_FLIGHT_MAX);
@@ -192,6 +196,11 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         threads.execute(() -> guarded(effect, work));
     }
 
+    /** Virtual threads are not preempted, so work such as loading CAs would delay probes and flow changes on them. */
+    private void spawnComputation(NodeEffect effect, Supplier<NodeEvent> work) {
+        platformThreads.execute(() -> guarded(effect, () -> results.accept(work.get())));
+    }
+
     private <T> void await(NodeEffect effect, CompletableFuture<T> result, Consumer<T> then) {
         var _ = result.thenAccept(then).exceptionally(thrown -> {
             failures.report(effect, thrown);
@@ -226,6 +235,9 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
                         () -> results.accept(
                                 new NodeEvent.StateDigestComputed(new CommittedDigest(index, StateDigest.of(state)))));
             case NodeEffect.TakeFingerprint take -> spawn(effect, () -> takeFingerprint(take));
+            case NodeEffect.SendWebhook send ->
+                spawnComputation(effect, () -> WebhookSender.system().send(send));
+            case NodeEffect.ObserveStatus(var state) -> spawnComputation(effect, () -> StatusEvents.observe(state));
             case NodeEffect.PullTable pull -> pullTable(pull);
             case NodeEffect.ResolveName query ->
                 spawn(
@@ -481,5 +493,6 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
     @Override
     public void close() {
         threads.shutdownNow();
+        platformThreads.shutdownNow();
     }
 }

@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorumlb.consensus.webhook.Webhooks;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
@@ -39,11 +40,13 @@ public final class NodeMeters implements AutoCloseable {
     private final StatusMeters statusMeters;
     private final SharedLinkMeters sharedLinkMeters = new SharedLinkMeters(registry);
     private final ConnectionTableMeters connectionTableMeters = new ConnectionTableMeters(registry);
+    private final WebhookMeters webhookMeters = new WebhookMeters(registry);
     private final NodeCounters counters;
     private final Timer successfulProbes;
     private final Timer failedProbes;
     private final Counter probesNotMade;
     private final Timer steps;
+    private Supplier<Webhooks> webhooks = () -> Webhooks.NONE;
     private Supplier<List<SharedLinkCheck.Status>> sharedLinks = List::of;
 
     /**
@@ -91,6 +94,12 @@ public final class NodeMeters implements AutoCloseable {
                 .register(registry);
     }
 
+    /** Adds the metrics of the webhooks. */
+    public synchronized NodeMeters withWebhooks(Supplier<Webhooks> committed) {
+        webhooks = committed;
+        return this;
+    }
+
     /** Adds the metrics of the node's shared links. */
     public synchronized NodeMeters withSharedLinks(Supplier<List<SharedLinkCheck.Status>> links) {
         sharedLinks = links;
@@ -122,6 +131,7 @@ public final class NodeMeters implements AutoCloseable {
     /** Returns the current values in Prometheus text format 0.0.4. */
     public synchronized String scrape() {
         reportMeters.update(report.get());
+        webhookMeters.update(webhooks.get());
         counterMeters.refresh();
         sharedLinkMeters.update(sharedLinks.get());
         Optional<TrafficView> traffic = counters.traffic().get();

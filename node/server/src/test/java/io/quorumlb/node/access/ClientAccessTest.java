@@ -3,6 +3,7 @@ package io.quorumlb.node.access;
 import static io.quorumlb.node.access.NodeWithRoles.SEGMENT;
 import static io.quorumlb.node.access.NodeWithRoles.failed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,12 +11,17 @@ import io.grpc.Status.Code;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import io.quorumlb.consensus.webhook.TestWebhooks;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.AuditRecord;
+import io.quorumlb.proto.v1.CreateWebhookRequest;
 import io.quorumlb.proto.v1.ListAuditRecordsRequest;
 import io.quorumlb.proto.v1.ListSegmentsRequest;
+import io.quorumlb.proto.v1.ListWebhooksRequest;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.proto.v1.UpdateWebhookRequest;
 import io.quorumlb.proto.v1.WatchRequest;
+import io.quorumlb.proto.v1.WebhookSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
@@ -97,6 +103,36 @@ class ClientAccessTest {
         assertTrue(first.getAddress().startsWith("127.0.0.1:"), first.getAddress());
         assertEquals("n1", first.getNode());
         assertEquals("", first.getCaller());
+    }
+
+    @Test
+    void onlyAnAdminSetsAWebhookAndNobodyReadsItsSecrets() throws IOException {
+        site.node.raiseFeatureLevel();
+        var settings = WebhookSettings.newBuilder()
+                .setUrl("http://me:hunter2@127.0.0.1:1/hunter2")
+                .addSecrets(TestWebhooks.SECRET)
+                .setPaused(true);
+        var create = CreateWebhookRequest.newBuilder()
+                .setName("ops")
+                .setSettings(settings)
+                .build();
+        var update = UpdateWebhookRequest.newBuilder()
+                .setName("ops")
+                .setSettings(settings.setUrl("ftp://127.0.0.1/hunter2"))
+                .build();
+        var _ = failed(Code.PERMISSION_DENIED, () -> site.as("operator").createWebhook(create));
+        var _ = site.as("admin").createWebhook(create);
+        var _ = failed(Code.PERMISSION_DENIED, () -> site.as("operator").updateWebhook(update));
+        var _ = failed(Code.INVALID_ARGUMENT, () -> site.as("admin").updateWebhook(update));
+
+        for (String read : List.of(
+                site.as("admin")
+                        .listWebhooks(ListWebhooksRequest.getDefaultInstance())
+                        .toString(),
+                site.audit(ListAuditRecordsRequest.newBuilder()).toString())) {
+            assertTrue(read.contains("http://127.0.0.1:1/***"), read);
+            assertFalse(read.contains("hunter2") || read.contains(TestWebhooks.SECRET), read);
+        }
     }
 
     @Test

@@ -257,6 +257,8 @@ final class StandaloneNode implements AutoCloseable {
                     NodeEffect.SendFrames _,
                     NodeEffect.ResendVipMarks _,
                     NodeEffect.ResolveName _,
+                    NodeEffect.SendWebhook _,
+                    NodeEffect.ObserveStatus _,
                     NodeEffect.ConnectNodes _,
                     NodeEffect.ProbePeerPath _,
                     NodeEffect.ResolveNeighbours _,

@@ -12,6 +12,7 @@ import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.consensus.webhook.TestWebhooks;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.state.ChangeJournal;
@@ -113,6 +114,12 @@ class WriteRetryTest {
         assertTrue(site.node.watch.await(state -> !state.cluster().vipOwners().isEmpty(), Duration.ofSeconds(60)));
         write("MoveVip", "address: '10.20.0.50' node: 'n1'");
         write("RebalanceVips", "");
+        write(
+                "CreateWebhook",
+                "name: 'ops' settings { url: 'http://127.0.0.1:1' secrets: '%s' }".formatted(TestWebhooks.SECRET));
+        write("TestWebhook", "name: 'ops'");
+        write("UpdateWebhook", "name: 'ops' settings { paused: true }");
+        write("DeleteWebhook", "name: 'ops'");
         write("SetSlotFunction", "slot_function: SLOT_FUNCTION_MULTIPATH");
         write("DeleteListener", "name: 'shop'");
         write("DeleteLoadBalancer", "name: 'shop'");

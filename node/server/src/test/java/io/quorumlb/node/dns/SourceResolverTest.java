@@ -75,6 +75,21 @@ class SourceResolverTest {
     }
 
     @Test
+    void aHostNeedsAnAddressOfOneFamilyOnly() throws IOException {
+        zone.serve("host-record=both.test,10.20.0.2,fd00:20::2", "host-record=six.test,fd00:20::3");
+        var client = new DnsClient(List.of(MemberKey.parse(zone.server())), GENEROUS);
+
+        assertEquals(
+                List.of(InetAddress.ofLiteral("10.20.0.2"), InetAddress.ofLiteral("fd00:20::2")),
+                HostResolver.query(client, "both.test"));
+        assertEquals(List.of(InetAddress.ofLiteral("fd00:20::3")), HostResolver.query(client, "six.test"));
+        assertEquals(
+                "cannot resolve none.test: the name does not exist (NXDOMAIN)",
+                assertThrows(IOException.class, () -> HostResolver.query(client, "none.test"))
+                        .getMessage());
+    }
+
+    @Test
     void srvRecordsGivePortsPrioritiesAndWeights() throws IOException {
         zone.serve(
                 "host-record=a.test,10.20.0.2",

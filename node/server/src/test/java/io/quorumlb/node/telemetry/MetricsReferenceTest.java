@@ -8,6 +8,9 @@ import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.DnsSource;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.consensus.webhook.TestWebhooks;
+import io.quorumlb.consensus.webhook.WebhookQueue;
+import io.quorumlb.consensus.webhook.Webhooks;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
@@ -47,6 +50,7 @@ class MetricsReferenceTest {
             Map.entry("Members and probes", "quorumlb_(member|probes?|rechecks)_.*"),
             Map.entry("Switch", "quorumlb_(switch|flow|foreign|repaired|icmp)_.*|quorumlb_.*_packets_total"),
             Map.entry("Connection table", "quorumlb_connection_.*"),
+            Map.entry("Webhooks", "quorumlb_webhook_.*"),
             Map.entry("Network", "quorumlb_(announced|bgp|gateway|shared_link|neighbour).*"),
             Map.entry("Raft and gossip", "quorumlb_(role|term|applied|last_commit|log|gossip|peer_age|peers).*"),
             Map.entry("Node", ".*"));
@@ -88,6 +92,8 @@ class MetricsReferenceTest {
                     pool.withDns(Optional.of(DnsSource.withDefaults("web.test", 80))), 1, 0, true, true)));
             node.poolHealth.set(List.of(new PoolHealth(counted, Optional.of(false), List.of(drained), 1, 0)));
             node.events.put("member-health", 1L);
+            var _ = node.meters.withWebhooks(
+                    () -> Webhooks.NONE.put(WebhookQueue.empty(TestWebhooks.webhook("ops"), 1)));
             node.peersRefused.put("cluster id", 1L);
             var link = new SharedLinkCheck.Status("eth0", 4, 0, new TreeSet<>(), "");
             return node.meters.withSharedLinks(() -> List.of(link)).scrape();

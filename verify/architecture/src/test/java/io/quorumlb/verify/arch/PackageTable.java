@@ -23,6 +23,7 @@ final class PackageTable {
     /** The packages outside node.core that the core may use. */
     private static final String[] OUTSIDE_CORE = {
         "consensus.discovery",
+        "consensus.webhook",
         "consensus.monitor",
         "consensus.model",
         "consensus.ownership",
@@ -58,6 +59,7 @@ final class PackageTable {
 
     /** The packages that every API package may use. */
     private static final String[] OUTSIDE_API = {
+        "consensus.webhook",
         "text",
         "node.access",
         "node.backup",
@@ -94,10 +96,12 @@ final class PackageTable {
         pure("consensus.field", "consensus.monitor", "consensus.model", "net");
         pure("consensus.pool", "consensus.model", "maglev", "net")
                 .with("com.github.benmanes.caffeine.cache", "com.github.benmanes.caffeine.cache.stats");
+        pure("consensus.webhook", "consensus.model", "consensus.monitor", "net").with("java.util.regex");
         pure("consensus.ownership", "consensus.model", "net");
         pure("consensus.revision", "consensus.model", "consensus.pool", "maglev", "net");
         pure(
                 "consensus.machine",
+                "consensus.webhook",
                 "consensus.ownership",
                 "consensus.field",
                 "consensus.monitor",
@@ -160,8 +164,9 @@ final class PackageTable {
         coreLogic("health", "forwarding", "install", "network", "report");
         coreLogic("gossip", "health", "report");
         coreLogic("discovery", "report");
-        coreLogic("raft", "discovery", "gateway", "health", "install", "leader", "vip");
-        coreLogic("query", "leader", "network", "report");
+        coreLogic("webhook", "report");
+        coreLogic("raft", "discovery", "webhook", "gateway", "health", "install", "leader", "vip");
+        coreLogic("query", "webhook", "leader", "network", "report");
         pure("node.core", with(new String[] {"node.core"}, OUTSIDE_CORE));
 
         shell("text");
@@ -171,6 +176,7 @@ final class PackageTable {
         shell("consensus.log", "consensus.machine", "consensus.model", "consensus.pool");
         shell(
                         "consensus.wire",
+                        "consensus.webhook",
                         "consensus.ownership",
                         "consensus.field",
                         "consensus.monitor",
@@ -331,6 +337,7 @@ final class PackageTable {
                 .with(SLF4J);
         shell(
                         "node.telemetry",
+                        "consensus.webhook",
                         "node.core",
                         "consensus.log",
                         "consensus.model",
@@ -341,8 +348,12 @@ final class PackageTable {
                         "maglev",
                         "net")
                 .with("io.micrometer");
+        shell("node.webhook", "node.core", "node.dns", "consensus.monitor", "consensus.webhook", "text")
+                .with(JACKSON, "com.github.benmanes.caffeine.cache");
         shell(
                         "node.shell",
+                        "node.webhook",
+                        "consensus.webhook",
                         "node.core",
                         "node.dns",
                         "node.state",
@@ -404,6 +415,7 @@ final class PackageTable {
                 "segment",
                 "simulate",
                 "vip",
+                "webhook",
                 "manifest")) {
             lbctl(commands, "context", "file", "object", "option", "output", "run", "session");
         }

@@ -16,6 +16,7 @@ import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.RepairCounts;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.core.webhook.WebhookFindings;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.SwitchDatabase;
 import io.quorumlb.ovs.pipeline.DropCause;
@@ -66,6 +67,7 @@ public final class StateFindings {
         findings.checkBgpSessions();
         DiscoveryProblems.all(state.cluster())
                 .forEach(message -> findings.found.add(new DoctorFinding("", FindingCode.DNS_PROBLEM, message)));
+        findings.found.addAll(WebhookFindings.of(state, now));
         LeaderStepDown.gossipQuorumLoss(state, now)
                 .ifPresent(loss -> findings.add(FindingCode.DEAF_LEADER, "the leader " + loss));
         new UnobservedMembers(state, now)

@@ -22,6 +22,7 @@ import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.vip.VipEvents;
+import io.quorumlb.node.core.webhook.WebhookDelivery;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -81,6 +82,7 @@ public final class RaftLogFollower {
             logMaintenance(step, old, cluster);
             logGatewayMoves(step, old, cluster);
             VipEvents.log(step, old, cluster);
+            WebhookDelivery.logChanges(step, old.webhooks(), cluster.webhooks());
             logGenerations(step, old, cluster);
             logScarceIds(step, old, cluster);
             if (old.featureLevel() != cluster.featureLevel()) {

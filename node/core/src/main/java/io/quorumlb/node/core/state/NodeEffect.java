@@ -4,6 +4,9 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.DnsSource;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.webhook.DeliveryResult;
+import io.quorumlb.consensus.webhook.Webhook;
+import io.quorumlb.consensus.webhook.WebhookMessage;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
@@ -15,6 +18,7 @@ import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.packet.NeighbourEntry;
 import io.quorumlb.ovs.packet.NeighbourRequest;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -93,6 +97,28 @@ public sealed interface NodeEffect {
      * @param askedAt matches the result to the request
      */
     record ResolveName(int poolId, MonotonicTime askedAt, DnsSource source) implements NodeEffect {}
+
+    /**
+     * Makes one attempt to deliver a message. Always results in {@link NodeEvent.WebhookSent}.
+     *
+     * @param cluster the cluster ID
+     * @param version the version of the webhook's queue
+     */
+    record SendWebhook(String cluster, Webhook webhook, long stream, long version, WebhookMessage message)
+            implements NodeEffect {
+        /** Returns the result event of an attempt without a Retry-After header. */
+        public NodeEvent.WebhookSent finished(DeliveryResult result) {
+            return new NodeEvent.WebhookSent(stream, version, result, Duration.ZERO);
+        }
+    }
+
+    /** Evaluates all services and nodes outside the loop. Results in {@link NodeEvent.StatusObserved}. */
+    record ObserveStatus(NodeState state) implements NodeEffect {
+        @Override
+        public String toString() {
+            return "ObserveStatus";
+        }
+    }
 
     /** Sends frames out of a switch port. Has no result. */
     record SendFrames(int port, List<AddressFrame> frames) implements NodeEffect {

@@ -6,6 +6,8 @@ import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.webhook.DeliveryResult;
+import io.quorumlb.consensus.webhook.WebhookEvent;
 import io.quorumlb.node.core.discovery.state.DnsResult;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.health.state.ProbeResult;
@@ -18,6 +20,7 @@ import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.ovs.packet.NeighbourUpdate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -132,6 +135,16 @@ public sealed interface NodeEvent {
 
     /** A transfer of a peer's connection table failed. Some of its entries may have been written. */
     record TableTransferFailed(long number, String reason) implements NodeEvent {}
+
+    /**
+     * A delivery attempt has ended.
+     *
+     * @param retryAfter the delay that the receiver has requested; zero if none
+     */
+    record WebhookSent(long stream, long version, DeliveryResult result, Duration retryAfter) implements NodeEvent {}
+
+    /** The services and nodes whose status differs from the one recorded for webhooks. */
+    record StatusObserved(List<WebhookEvent> changes) implements NodeEvent {}
 
     /** OVSDB reported the switch's configuration. */
     record DatabaseRead(SwitchDatabase database) implements NodeEvent {}

@@ -29,8 +29,11 @@ public final class AuditChanges {
 
     private AuditChanges() {}
 
-    /** Returns a command's changes to nodes, VIP owners and the slot function, which no revision records. */
+    /** Returns a command's changes to nodes, VIP owners, webhooks and the slot function, which no revision records. */
     static List<AuditChange> outsideConfiguration(ClusterState before, Command command) {
+        if (command instanceof Command.OnWebhooks(var change)) {
+            return WebhookAudit.changes(before.webhooks(), change);
+        }
         if (command instanceof Command.AssignVips assign) {
             return vipOwners(before, assign);
         }

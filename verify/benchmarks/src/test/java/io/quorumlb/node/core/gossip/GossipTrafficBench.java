@@ -19,6 +19,7 @@ import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.revision.RevisionHistory;
 import io.quorumlb.consensus.revision.Timers;
+import io.quorumlb.consensus.webhook.Webhooks;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Ipv4Address;
@@ -108,6 +109,7 @@ final class GossipTrafficBench {
                 Timers.none(),
                 0,
                 RevisionHistory.none(),
+                Webhooks.NONE,
                 Ownership.NONE,
                 Handovers.NONE);
     }

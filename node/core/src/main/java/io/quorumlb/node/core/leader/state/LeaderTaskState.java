@@ -29,6 +29,7 @@ import java.util.TreeSet;
  * @param nextHandoverCheck the next check of connection handovers and pool upgrades
  * @param dnsNames the state of the pools' DNS names, by pool ID
  * @param learningSince the handover revisions that this leader has seen during UDP learning, with the time
+ * @param webhooks the deliveries and observations for webhooks
  * @param listenerMove the wait for the nodes to track changed listeners
  * @param taggedSince the time at which this process first saw the cluster's connection tag
  * @param leaderless the reachable nodes that report no leader, with the time since
@@ -48,6 +49,7 @@ public record LeaderTaskState(
         MonotonicTime nextHandoverCheck,
         IdMap<NameWatch> dnsNames,
         SortedMap<Long, MonotonicTime> learningSince,
+        WebhookTasks webhooks,
         Optional<ListenerMove> listenerMove,
         Optional<MonotonicTime> taggedSince,
         SortedMap<NodeId, MonotonicTime> leaderless,
@@ -81,6 +83,7 @@ public record LeaderTaskState(
                 now,
                 IdMap.empty(),
                 new TreeMap<>(),
+                WebhookTasks.initial(now),
                 Optional.empty(),
                 Optional.empty(),
                 new TreeMap<>(),
@@ -95,6 +98,7 @@ public record LeaderTaskState(
                 .proposed(Optional.empty())
                 .dnsNames(IdMap.empty())
                 .noneServingSince(Optional.empty())
+                .webhooks(webhooks.withUnconfirmed(new TreeSet<>()))
                 .leaderless(new TreeMap<>())
                 .steppedDownFor(left)
                 .build();

@@ -446,6 +446,16 @@ public enum FindingCode {
             Severity.WARNING,
             "Nodes run different quorumlb versions or support different feature levels.",
             "Upgrade all nodes to the same version. This finding is expected during a rolling upgrade."),
+    WEBHOOK_FAILING(
+            "webhook-failing",
+            Severity.WARNING,
+            "The last delivery attempt of a webhook failed.",
+            "Fix the receiver or the URL, then run 'lbctl webhook test NAME'. Every voter must be able to reach the receiver."),
+    WEBHOOK_LOSS(
+            "webhook-loss",
+            Severity.WARNING,
+            "A webhook dropped events in the last 24 hours, from a full queue or after the last attempt.",
+            "Make the receiver read the current state from the API. To survive longer outages, raise --max-attempts or narrow --events with 'lbctl webhook set'."),
     MIXED_SWITCHES(
             "mixed-switches",
             Severity.WARNING,

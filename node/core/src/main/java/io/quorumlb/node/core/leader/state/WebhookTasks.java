@@ -1,0 +1,52 @@
+package io.quorumlb.node.core.leader.state;
+
+import io.quorumlb.consensus.webhook.DeliveryResult;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The leader's progress with webhooks. Losing it costs at most one duplicate message per webhook.
+ *
+ * @param attempts the latest attempt per stream
+ * @param observeAt the earliest time of the next observation of services and nodes
+ * @param unconfirmed the subjects that differed from their recorded state in the last observation
+ */
+@RecordBuilder
+public record WebhookTasks(SortedMap<Long, Attempt> attempts, MonotonicTime observeAt, SortedSet<String> unconfirmed)
+        implements WebhookTasksBuilder.With {
+    /** An attempt to send the head of a queue. */
+    public sealed interface Attempt {
+        /** The request is in flight. The shell always reports a result. */
+        record Sending() implements Attempt {}
+
+        /**
+         * The request has ended.
+         *
+         * @param version the queue's version when it was sent
+         * @param retryAfter the delay that the receiver has requested
+         * @param proposeAt the time at which to propose the result, unless it is committed by then
+         */
+        record Finished(
+                long version, DeliveryResult result, Duration retryAfter, MonotonicTime at, MonotonicTime proposeAt)
+                implements Attempt {
+            public Finished proposeAgainAt(MonotonicTime time) {
+                return new Finished(version, result, retryAfter, at, time);
+            }
+        }
+    }
+
+    public WebhookTasks {
+        attempts = Collections.unmodifiableSortedMap(new TreeMap<>(attempts));
+        unconfirmed = Collections.unmodifiableSortedSet(new TreeSet<>(unconfirmed));
+    }
+
+    static WebhookTasks initial(MonotonicTime now) {
+        return new WebhookTasks(new TreeMap<>(), now, new TreeSet<>());
+    }
+}

@@ -1,0 +1,201 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.webhook.DeliveryResult;
+import io.quorumlb.consensus.webhook.Webhook;
+import io.quorumlb.consensus.webhook.WebhookCommand;
+import io.quorumlb.consensus.webhook.WebhookEvent;
+import io.quorumlb.consensus.webhook.WebhookEventType;
+import io.quorumlb.consensus.webhook.WebhookMessage;
+import io.quorumlb.consensus.webhook.WebhookPatch;
+import io.quorumlb.consensus.webhook.WebhookQueue;
+import io.quorumlb.consensus.webhook.WebhookSecret;
+import io.quorumlb.consensus.webhook.WebhookUrl;
+import io.quorumlb.consensus.webhook.Webhooks;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.node.core.webhook.StatusEvents;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Unreliable webhook receivers, which check the messages that they accept. */
+final class WebhookReceivers {
+    /** Has enough attempts to lose nothing, so it must receive every change. */
+    static final String SECRET = "whsec_" + "A".repeat(32);
+
+    private static final String PATIENT = "patient";
+
+    /** Covers the longest backoff and timeout. */
+    private static final Duration DRAIN_MAX = Duration.ofSeconds(100);
+
+    private final World world;
+    private final SeededRandom dice;
+
+    /** The accepted messages by stream and number. */
+    private final SortedMap<Long, SortedMap<Long, WebhookMessage>> accepted = new TreeMap<>();
+
+    /** The members that entered or left a slot table, derived from the generations alone. */
+    private final List<String> tableChanges = new ArrayList<>();
+
+    private Optional<SortedSet<String>> serving = Optional.empty();
+    private boolean reliable;
+
+    /** A planted bug: a refused connection counts as a delivery. */
+    boolean acknowledgesFailures;
+
+    WebhookReceivers(World world, SeededRandom dice) {
+        this.world = world;
+        this.dice = dice;
+    }
+
+    /** Creates a webhook that loses nothing and one that gives up at once; see {@link Clients}. */
+    static Runnable subscribe(World world, Operators operators) {
+        for (int attempts : List.of(1000, 1)) {
+            Webhook webhook = WebhookPatch.NONE
+                    .withUrl(Optional.of(WebhookUrl.parse("http://127.0.0.1:1/hook")))
+                    .withSecrets(List.of(new WebhookSecret(SECRET)))
+                    .create(attempts > 1 ? PATIENT : "impatient")
+                    .withAttemptsMax(attempts)
+                    .withTimeout(Duration.ofSeconds(2));
+            operators.write(
+                    world.nodes().getLast(),
+                    new Command.OnWebhooks(new WebhookCommand.Create(webhook, attempts)),
+                    _ -> {});
+        }
+        world.run(Duration.ofSeconds(1));
+        return () -> {};
+    }
+
+    /** Performs an attempt. A slow request arrives after its sender has given up, or has lost its leadership. */
+    void send(NodeEffect.SendWebhook send, Consumer<NodeEvent> results) {
+        Duration delay = dice.millis(1, reliable ? 20 : 400);
+        DeliveryResult result;
+        if (reliable || dice.percent(60)) {
+            world.scheduler.after(delay.dividedBy(2), () -> accept(send.stream(), send.message()));
+            result = DeliveryResult.of(200);
+        } else if (dice.percent(50)) {
+            result = acknowledgesFailures ? DeliveryResult.of(200) : DeliveryResult.failed("connection refused");
+        } else {
+            world.scheduler.after(dice.millis(1, 6_000), () -> accept(send.stream(), send.message()));
+            delay = send.webhook().timeout();
+            result = DeliveryResult.failed("no response");
+        }
+        world.scheduler.after(delay, () -> results.accept(send.finished(result)));
+    }
+
+    private SortedMap<Long, WebhookMessage> messages(long stream) {
+        return accepted.computeIfAbsent(stream, _ -> new TreeMap<>());
+    }
+
+    private long covered(long stream) {
+        return messages(stream).isEmpty()
+                ? 0
+                : messages(stream).lastEntry().getValue().last();
+    }
+
+    /** Behaves as the manual recommends: it ignores a message unless its number is the highest so far. */
+    private void accept(long stream, WebhookMessage message) {
+        SortedMap<Long, WebhookMessage> messages = messages(stream);
+        require(
+                messages.getOrDefault(message.number(), message).equals(message),
+                "a retry has other content: " + message);
+        if (messages.isEmpty() || message.number() > messages.lastKey()) {
+            long gap = message.first() - covered(stream) - 1;
+            require(gap >= 0 && gap <= message.lost(), "after event %d came %s".formatted(covered(stream), message));
+            messages.put(message.number(), message);
+        }
+    }
+
+    void committed(ClusterState state) {
+        if (state.webhooks().find(PATIENT).isEmpty()) {
+            return;
+        }
+        SortedSet<String> now = state.model().members().values().stream()
+                .filter(member -> !member.retired()
+                        && state.generation(member.poolId())
+                                .filter(table -> table.serves(member.id()))
+                                .isPresent())
+                .map(Member::name)
+                .collect(Collectors.toCollection(TreeSet::new));
+        serving.ifPresent(before -> {
+            before.stream().filter(name -> !now.contains(name)).forEach(name -> tableChanges.add("-" + name));
+            now.stream().filter(name -> !before.contains(name)).forEach(name -> tableChanges.add("+" + name));
+        });
+        serving = Optional.of(now);
+    }
+
+    /** Heals the receivers, waits for the queues to drain, and checks that each event arrived or was reported as lost. */
+    void finish() {
+        reliable = true;
+        long end = world.now() + DRAIN_MAX.toNanos();
+        while (!isDrained()) {
+            require(world.now() < end, "the queues do not drain, or the recorded status is outdated");
+            world.run(Duration.ofMillis(250));
+        }
+        for (WebhookQueue queue : webhooks().queues().values()) {
+            List<WebhookEvent> events = messages(queue.stream()).values().stream()
+                    .flatMap(message -> message.events().stream())
+                    .toList();
+            long total = queue.backlog().next() - 1;
+            require(
+                    covered(queue.stream()) == total
+                            && total - events.size() <= queue.counters().lost(),
+                    "%d of %d events arrived: %s".formatted(events.size(), total, queue));
+            if (queue.webhook().name().equals(PATIENT)) {
+                requireEveryChange(events);
+            }
+        }
+    }
+
+    private Webhooks webhooks() {
+        return world.checks.canon.latest().webhooks();
+    }
+
+    private boolean isDrained() {
+        return webhooks().isEmpty()
+                || (webhooks().queues().values().stream()
+                                .allMatch(queue -> queue.head().isEmpty())
+                        && StatusEvents.observe(world.nodes().getFirst().state())
+                                .equals(new NodeEvent.StatusObserved(List.of())));
+    }
+
+    private void requireEveryChange(List<WebhookEvent> events) {
+        List<String> reported = new ArrayList<>();
+        Map<String, Optional<WebhookEventType>> states = new TreeMap<>();
+        for (WebhookEvent event : events) {
+            require(
+                    states.getOrDefault(event.subject(), event.previous()).equals(event.previous()),
+                    "a change is missing before " + event);
+            states.put(event.subject(), Optional.of(event.type()).filter(type -> type != type.deleted()));
+            if (event.type() == WebhookEventType.MEMBER_UP) {
+                reported.add("+" + event.name());
+            } else if (event.previous().equals(Optional.of(WebhookEventType.MEMBER_UP))) {
+                reported.add("-" + event.name());
+            }
+        }
+        Comparator<String> byMember = Comparator.comparing(change -> change.substring(1));
+        reported.sort(byMember);
+        tableChanges.sort(byMember);
+        require(
+                reported.equals(tableChanges),
+                "the tables changed by %s, the events say %s".formatted(tableChanges, reported));
+    }
+
+    private static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw new InvariantViolation(Invariant.WEBHOOKS_IN_ORDER_WITHOUT_SILENT_LOSS, otherwise);
+        }
+    }
+}
