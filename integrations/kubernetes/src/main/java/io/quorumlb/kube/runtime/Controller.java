@@ -199,6 +199,10 @@ public final class Controller {
             metrics.writes.increment();
             metrics.deletions.increment(step instanceof Step.Prune ? 1 : 0);
             catchUp(key, revision);
+            // In a burst of new Services, the status must not wait for the writes of all the others.
+            if (Reconciler.next(inventory, key, Instant.now()) instanceof Step.Verify verify) {
+                verify(key, verify);
+            }
         } catch (RejectedException e) {
             if (e.isConflict()) {
                 metrics.conflicts.increment();
@@ -247,6 +251,7 @@ public final class Controller {
                 verifying.remove(key);
                 if (problem.isEmpty()) {
                     inventory.confirm(step);
+                    queue.addFirst(key);
                 } else {
                     fail(key, "NotInstalled", problem.get());
                 }

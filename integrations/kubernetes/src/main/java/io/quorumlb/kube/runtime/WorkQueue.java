@@ -28,6 +28,11 @@ final class WorkQueue {
         ready.add(key);
     }
 
+    /** Moves the key to the front. */
+    void addFirst(Key key) {
+        ready.addFirst(key);
+    }
+
     /** Adds the key at a later time, unless it is taken before. */
     void addAt(Key key, long due) {
         cancelTimer(key);

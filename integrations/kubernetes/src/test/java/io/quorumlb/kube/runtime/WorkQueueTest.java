@@ -23,6 +23,17 @@ class WorkQueueTest {
     }
 
     @Test
+    void aKeyMovedToTheFrontStaysThere() {
+        Stream.of(A, B).forEach(queue::add);
+        queue.addFirst(B);
+        queue.add(B);
+
+        assertEquals(Optional.of(B), queue.take(0));
+        assertEquals(Optional.of(A), queue.take(0));
+        assertEquals(Optional.empty(), queue.take(0));
+    }
+
+    @Test
     void backoffDoublesUpToItsLimitAndDelaysNoOtherKey() {
         for (long millis : List.of(250, 500, 1000, 2000, 4000, 8000, 16_000, 30_000, 30_000)) {
             queue.retry(A, 0);
