@@ -37,7 +37,7 @@ public final class FragmentFlows {
     private static final int LATER_FRAGMENT = 3;
 
     /** The metadata of a packet's arrival, which keeps overflow from being sent back. */
-    private static final List<Field> INGRESS_FIELDS = List.of();
+    private static final List<Field> INGRESS_FIELDS = List.of(Field.TUN_DST);
 
     /** The registers that the egress tables and a connection's copy read. */
     private static final List<Field> EGRESS_REGISTERS =

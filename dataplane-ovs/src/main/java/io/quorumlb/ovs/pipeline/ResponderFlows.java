@@ -103,6 +103,11 @@ final class ResponderFlows {
         flows.add(PipelineTable.INGRESS, ECHO, echoRequest(port, vip), Cookie.of(Cookie.Kind.NOT_OURS, 0, 0));
     }
 
+    /** Matches echo requests on any port. */
+    static Match anyEchoRequest(IpFamily family) {
+        return Headers.icmp(family).with(icmpType(family), echoRequest(family));
+    }
+
     private static Match echoRequest(Port port, IpAddress address) {
         IpFamily family = address.family();
         return Headers.unfragmented(Headers.to(IngressFlows.icmpToNode(port, family), address))

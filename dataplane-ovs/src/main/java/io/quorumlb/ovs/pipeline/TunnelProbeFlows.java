@@ -49,10 +49,13 @@ public final class TunnelProbeFlows {
                 .flatMap(segment -> Stream.concat(segment.sources().stream(), segment.peerSources().stream()))
                 .filter(source -> source.family() == vip.family())
                 .toList();
-        for (Protocol transport : Protocol.values()) {
+        List<Match> probes = Stream.concat(
+                        Stream.of(Protocol.values()).map(transport -> Headers.transport(vip.family(), transport)),
+                        Stream.of(ResponderFlows.anyEchoRequest(vip.family())))
+                .toList();
+        for (Match probe : probes) {
             // Another cluster may have the same private gateway addresses.
-            Match toVip =
-                    Headers.to(Headers.transport(vip.family(), transport), vip).with(Field.TUN_DST, 0);
+            Match toVip = Headers.to(probe, vip).with(Field.TUN_DST, 0);
             probers.forEach(prober -> flows.add(
                     PipelineTable.INGRESS,
                     TunnelFlows.INGRESS - 1,
