@@ -31,6 +31,7 @@ class ManifestReferenceTest {
             """;
 
     private final ProtoComments comments = new ProtoComments(
+            "quorumlb/v1/discovery.proto",
             "quorumlb/v1/model.proto",
             "quorumlb/v1/prefix_list.proto",
             "quorumlb/v1/site.proto",
