@@ -45,12 +45,7 @@ final class FilterChecks {
                                             vip,
                                             ports.first()));
                     int last = verdict.path().getLast().table();
-                    boolean admitted = listener.allowList()
-                                    .map(list -> isListed(model, list, client))
-                                    .orElse(true)
-                            && !listener.denyList()
-                                    .map(list -> isListed(model, list, client))
-                                    .orElse(false);
+                    boolean admitted = admits(model, listener, client);
                     if (last != PipelineTable.INGRESS.id() && admitted == (last == PipelineTable.SOURCE_FILTER.id())) {
                         return Optional.of("%s client %s of listener %s"
                                 .formatted(admitted ? "drops" : "admits", client, listener.name()));
@@ -59,6 +54,13 @@ final class FilterChecks {
             }
         }
         return Optional.empty();
+    }
+
+    static boolean admits(Model model, Listener listener, IpAddress client) {
+        return listener.allowList().map(list -> isListed(model, list, client)).orElse(true)
+                && !listener.denyList()
+                        .map(list -> isListed(model, list, client))
+                        .orElse(false);
     }
 
     private static boolean isListed(Model model, String list, IpAddress client) {

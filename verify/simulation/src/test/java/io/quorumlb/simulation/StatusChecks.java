@@ -118,6 +118,10 @@ final class StatusChecks {
     }
 
     private Optional<String> unreachable(Listener listener) {
+        // The status describes what admitted clients get.
+        if (!FilterChecks.admits(world.checks.canon.latest().model(), listener, address(0))) {
+            return Optional.empty();
+        }
         return world.nodes().stream().anyMatch(node -> reaches(node, listener, _ -> true))
                 ? Optional.empty()
                 : Optional.of("no client reaches a member");
@@ -171,8 +175,12 @@ final class StatusChecks {
         return false;
     }
 
+    private static Ipv4Address address(int client) {
+        return new Ipv4Address(0x0a62_0001 + client * 251);
+    }
+
     private Packet packet(SimNode node, Listener listener, int client) {
-        var source = new Ipv4Address(0x0a62_0001 + client * 251);
+        var source = address(client);
         int port = Math.max(1, listener.traffic().ports().first());
         Packet syn = world.topology.syn(node.id, source, 20_000 + client, listener.vip(), port);
         return listener.traffic().transport().equals(Optional.of(Protocol.UDP))

@@ -28,7 +28,7 @@ import org.xbill.DNS.Type;
  * A blocking stub resolver without a cache or search domains. An instance serves one task on one thread: all its
  * queries share one deadline.
  */
-public final class DnsClient {
+final class DnsClient {
     private static final int ATTEMPTS_PER_SERVER = 2;
     private static final int ALIASES_MAX = 8;
 
@@ -63,7 +63,7 @@ public final class DnsClient {
      * @param servers tried in order; not empty
      * @param timeout the time from now within which all queries must finish
      */
-    public DnsClient(List<MemberKey> servers, Duration timeout) {
+    DnsClient(List<MemberKey> servers, Duration timeout) {
         this.servers = new ArrayList<>(servers);
         this.attemptTimeout = timeout.dividedBy((long) ATTEMPTS_PER_SERVER * DnsSource.SERVERS_MAX);
         this.deadlineNanos = System.nanoTime() + timeout.toNanos();
@@ -74,7 +74,7 @@ public final class DnsClient {
      *
      * @throws IOException if it cannot be read or has no usable server
      */
-    public static List<MemberKey> systemServers(Path resolvConf) throws IOException {
+    static List<MemberKey> systemServers(Path resolvConf) throws IOException {
         if (!Files.isReadable(resolvConf)) {
             throw new IOException("cannot read " + resolvConf);
         }
@@ -104,7 +104,7 @@ public final class DnsClient {
      *
      * @throws IOException if the query fails or the name has no such records
      */
-    public List<IpAddress> addresses(String name, IpFamily family) throws IOException {
+    List<IpAddress> addresses(String name, IpFamily family) throws IOException {
         int type = addressType(family);
         return addresses(
                 lookup(Name.fromString(name, Name.root), type).require(type).records());
