@@ -9,7 +9,9 @@ import com.google.protobuf.TextFormat;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.proto.v1.ListPrefixListsResponse;
 import io.quorumlb.proto.v1.ListVipsResponse;
+import io.quorumlb.proto.v1.ListWebhooksResponse;
 import io.quorumlb.proto.v1.UpgradePoolResponse;
 import io.quorumlb.proto.v1.WaitForGenerationResponse;
 import io.quorumlb.testing.Repository;
@@ -105,6 +107,16 @@ class TableWidthTest {
                         "ListSegments",
                         ObjectSamples.segments().toBuilder(),
                         "segments { name: 'p4' prefix: '10.40.0.0/24' router: '10.40.0.1' }"),
+                sample(
+                        "prefix-list list",
+                        "ListPrefixLists",
+                        ListPrefixListsResponse.newBuilder(),
+                        "prefix_lists { name: 'web' prefixes: '192.0.2.0/24' }"),
+                sample(
+                        "webhook list",
+                        "ListWebhooks",
+                        ListWebhooksResponse.newBuilder(),
+                        "webhooks { name: 'web' url: 'https://alerts.example.org:8443/***' queued: 20000 delivered: 1000000 }"),
                 sample("pool show web", "ListPools", ObjectSamples.pools().toBuilder(), ""),
                 sample("pool guards database", "ListPools", ObjectSamples.pools().toBuilder(), ""),
                 sample("pool wait web", "WaitForGeneration", WaitForGenerationResponse.newBuilder(), """
