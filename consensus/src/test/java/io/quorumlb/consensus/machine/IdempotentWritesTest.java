@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class IdempotentWritesTest {
     private static final long START = Duration.ofDays(20_000).toMillis();
 
-    private ClusterState state = RandomCommands.state(3, 400);
+    private ClusterState state = RandomCommands.populatedState();
     private final Command drain = admin(AdminState.DRAINED);
     private final Command enable = admin(AdminState.ENABLED);
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 class ObjectRevisionTest {
-    private ClusterState state = RandomCommands.state(3, 400);
+    private ClusterState state = RandomCommands.populatedState();
 
     private static LongStream seeds() {
         return LongStream.range(0, 30);

@@ -36,6 +36,7 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /** Seeded commands, about half of which are valid in the current state. */
 public final class RandomCommands {
@@ -74,6 +75,15 @@ public final class RandomCommands {
             state = StateMachine.apply(state, source.next(state)).state();
         }
         return state;
+    }
+
+    /** Returns the state of the first seed that ends with a member, for tests that need one. */
+    static ClusterState populatedState() {
+        return LongStream.range(3, 100)
+                .mapToObj(seed -> state(seed, 400))
+                .filter(state -> state.model().members().values().stream().anyMatch(member -> !member.retired()))
+                .findFirst()
+                .orElseThrow();
     }
 
     /**
