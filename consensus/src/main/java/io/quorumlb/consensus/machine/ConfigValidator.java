@@ -85,8 +85,9 @@ final class ConfigValidator {
         SortedMap<Integer, List<Member>> members =
                 touched.deletedSegments.isEmpty() ? new TreeMap<>() : SegmentEdits.membersBySegment(next);
         for (Segment segment : touched.deletedSegments.values()) {
-            Optional<Outcome.Rejected> used =
-                    SegmentEdits.checkUnused(members.getOrDefault(segment.id(), List.of()), segment);
+            Optional<Outcome.Rejected> used = SegmentEdits.checkUnused(
+                            members.getOrDefault(segment.id(), List.of()), segment)
+                    .or(() -> DiscoveryEdits.checkUnused(next, segment.name()));
             if (used.isPresent()) {
                 return used.map(
                         rejection -> new ValidationError(new ObjectRef(ObjectKind.SEGMENT, segment.name()), rejection));

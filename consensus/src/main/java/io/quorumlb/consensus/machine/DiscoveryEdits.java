@@ -105,6 +105,19 @@ final class DiscoveryEdits {
                 .map(name -> Rejections.notFound("pool.dns.segment", "segment '%s'".formatted(name)));
     }
 
+    /** Rejects the deletion of a segment that a pool's DNS source names, unless another one takes its name. */
+    static Optional<Rejected> checkUnused(Model next, String segment) {
+        return next.pools().values().stream()
+                .filter(pool -> pool.dns().flatMap(DnsSource::segment).equals(Optional.of(segment))
+                        && next.segment(segment).isEmpty())
+                .findFirst()
+                .map(pool -> new Rejected(
+                        Outcome.Cause.IN_USE,
+                        "segment.name",
+                        "segment '%s' is the dns.segment of pool '%s': change or delete that pool first"
+                                .formatted(segment, pool.name())));
+    }
+
     /** While discovery has a problem, it may be unable to remove a member itself, so the operator may. */
     private static Optional<Rejected> checkDeletions(ClusterState before, Model next, Pool pool) {
         if (pool.dns().isEmpty() || before.discoveryProblems().containsKey(pool.id())) {

@@ -64,19 +64,23 @@ class DiscoveryPlannerTest {
     }
 
     @Test
-    void largeGrowthProceedsInStepsThatTheGuardAllows() {
+    void largeGrowthGoesAsFarAsTheGuardAllowsAndAnOverrideCompletesIt() {
         web.list(1, 2, 3, 4, 5, 6);
         PoolGuards usual = PoolGuards.DEFAULT;
         web.apply(Command.setPoolGuards(
                 "web",
-                new PoolGuards(
-                        usual.massFailure(), 15, usual.panic(), usual.flapping(), Duration.ZERO, Duration.ZERO)));
-        long revision = web.state.revision();
+                new PoolGuards(usual.massFailure(), 5, usual.panic(), usual.flapping(), Duration.ZERO, Duration.ZERO)));
         web.list(IntStream.rangeClosed(1, 100).toArray());
 
+        assertTrue(web.serving().size() > 6 && web.serving().size() < 100, web.serving()::toString);
+        assertTrue(web.problem().contains("'lbctl pool override web --guard disruption'"), web.problem());
+
+        web.apply(new Command.OverrideGuards(
+                "web",
+                new GuardOverride(new TreeSet<>(List.of(Guard.DISRUPTION)), web.state.generationNumber(DnsPool.ID))));
+        web.settle();
         assertEquals(100, web.serving().size());
         assertEquals("", web.problem());
-        assertTrue(web.state.revision() > revision + 1);
     }
 
     @Test
