@@ -54,7 +54,8 @@ class JsonGatewayTest {
             assertTrue(response.body().contains("\"minEligible\": 0"), response.body());
             assertTrue(
                     response.body()
-                            .endsWith("\"revision\": \"0\",\n  \"nextPageToken\": \"\",\n  \"handovers\": []\n}\n"),
+                            .endsWith(
+                                    "\"revision\": \"0\",\n  \"nextPageToken\": \"\",\n  \"handovers\": [],\n  \"discoveryProblems\": []\n}\n"),
                     response.body());
         }
     }
