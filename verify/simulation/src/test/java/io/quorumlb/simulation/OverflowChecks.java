@@ -25,7 +25,7 @@ import java.util.TreeSet;
 final class OverflowChecks {
     private static final InterfacePrefix SENDERS = InterfacePrefix.parse("198.51.100.0/28");
     private static final IpAddress SENDER = IpAddress.parse("198.51.100.15");
-    private static final IpAddress STRANGER = IpAddress.parse("198.51.100.16");
+    private static final IpAddress UNLISTED_SENDER = IpAddress.parse("198.51.100.16");
     private static final Ipv4Address CLIENT = Ipv4Address.parse("203.0.113.1");
     private static final int PACKETS = 8;
 
@@ -67,7 +67,7 @@ final class OverflowChecks {
                                     .membersWithConnections(barred.get())
                                     .contains((int) member.value()));
             require(world, node, syn, SENDER, overflows ? Optional.empty() : destination(world, syn, plain));
-            require(world, node, syn, STRANGER, Optional.empty());
+            require(world, node, syn, UNLISTED_SENDER, Optional.empty());
         }
     }
 
