@@ -70,6 +70,7 @@ class TunnelClustersTest {
         links: {lan: {shared: eth0}}
         """);
         cleanups.push(a::close);
+        createSegment(a, 1);
         FlatHost second = network.host("b");
         network.connect(second, "eth0", 2);
         network.connect(second, "eth1", 3);
@@ -86,7 +87,6 @@ class TunnelClustersTest {
         local = network.host("m3", 3, 23);
         local.namespace().ip("route", "replace", "default", "via", "10.3.0.201");
         client = network.host("client", 9, 51);
-        createSegment(a, 1);
         createSegment(b, 3);
     }
 
