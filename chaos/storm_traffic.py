@@ -1,4 +1,4 @@
-"""Sends short, long and idle TCP and UDP connections to listeners, and prints one JSON line for each when it ends.
+"""Sends short, long, idle and fragmented TCP and UDP connections to listeners, and prints one JSON line for each when it ends.
 
 Arguments: a seed, then NAME,tcp|udp,ADDRESS,PORT for each listener. The servers respond as cluster-compose/peer/member.py does.
 When standard input closes, every open connection sends a last request, and the program exits.
@@ -34,10 +34,12 @@ class Habit:
 
 
 SHORT = Habit("SHORT", 0, (0, 0), (0, 0))
+FRAGMENTED = Habit("FRAGMENTED", 2, (0.6, 1.0), (20, 180))
+FRAGMENTED_BYTES = 3000
 # The silences stay below the idle timeouts: 60 s in the storm's pools, and 30 s for UDP with source NAT.
 HABITS = {
     "tcp": (Habit("LONG", 8, (0.6, 1.0), (20, 180)), Habit("IDLE", 12, (10, 45), (30, 180))),
-    "udp": (Habit("LONG", 4, (0.6, 1.0), (20, 180)), Habit("IDLE", 4, (5, 20), (30, 180))),
+    "udp": (Habit("LONG", 4, (0.6, 1.0), (20, 180)), Habit("IDLE", 4, (5, 20), (30, 180)), FRAGMENTED),
 }
 
 
@@ -86,6 +88,8 @@ class Connection:
     async def exchange_udp(self) -> str:
         loop = asyncio.get_running_loop()
         number = str(self.requests)
+        if self.record["pattern"] == FRAGMENTED.pattern and self.requests > 1:
+            number = number.zfill(FRAGMENTED_BYTES)
         while True:
             await loop.sock_sendall(self.sock, number.encode())
             try:

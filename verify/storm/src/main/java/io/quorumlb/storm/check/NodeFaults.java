@@ -34,6 +34,9 @@ final class NodeFaults {
             Kind.ADD_NODE,
             Kind.REMOVE_NODE);
 
+    /** The node's controller may stop, while its switch forwards. */
+    static final Set<Kind> CONTROLLER_LOST = EnumSet.of(Kind.KILL_CONTROLLER, Kind.FILL_DISK, Kind.CLOCK_STEP);
+
     /** The node may not apply the Raft log or vote, while its switch forwards. */
     private static final Set<Kind> STALE = EnumSet.of(
             Kind.PARTITION_CONTROL,

@@ -28,6 +28,7 @@ final class OutageCauses {
     private final TrafficPaths paths;
     private final List<Cause> forNew = new ArrayList<>();
     private final List<Cause> forEstablished = new ArrayList<>();
+    private final List<Cause> forFragments;
 
     OutageCauses(Service service, MemberFaults members, TrafficPaths paths, Run run) {
         this.run = run;
@@ -35,6 +36,14 @@ final class OutageCauses {
         this.members = members;
         this.paths = paths;
         members.all().forEach(this::addMemberFault);
+        forFragments = run.nodes.of(NodeFaults.CONTROLLER_LOST).stream()
+                .filter(lost -> paths.carriesEstablished(lost.node(), lost.span()))
+                .map(lost -> new Cause(
+                        "fragments without a controller",
+                        lost.span().widen(0, Bounds.TOLERANCE),
+                        "",
+                        lost.episode().began()))
+                .toList();
         List<Span> noNodeLeft = run.nodes.noNodeLeft();
         run.nodes.all().forEach(impairment -> addNodeFault(impairment, noNodeLeft));
         for (Span span : noNodeLeft) {
@@ -209,6 +218,9 @@ final class OutageCauses {
         }
         Stream<Cause> own = forEstablished.stream()
                 .filter(cause -> cause.concerns(loss.connection().member()));
+        if (loss.connection().pattern() == Connection.Pattern.FRAGMENTED) {
+            own = Stream.concat(own, forFragments.stream());
+        }
         // A UDP flow that has lost its member is new again.
         Connection connection = loss.connection();
         boolean moved = connection.transport() == Transport.UDP

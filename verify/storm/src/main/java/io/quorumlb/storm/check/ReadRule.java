@@ -2,6 +2,7 @@ package io.quorumlb.storm.check;
 
 import com.google.protobuf.Message;
 import io.quorumlb.proto.v1.ExportResponse;
+import io.quorumlb.proto.v1.Member;
 import io.quorumlb.storm.history.Call;
 import io.quorumlb.storm.history.Disruption.Kind;
 import java.util.ArrayList;
@@ -99,7 +100,7 @@ final class ReadRule {
             return false;
         }
         if (read.response() instanceof ExportResponse) {
-            return true;
+            return !(object instanceof Member member && member.hasDiscovery());
         }
         String pool = Fields.text(read.request(), "pool");
         return read.response()

@@ -10,6 +10,8 @@ public enum Rule {
     RETRIES(RetryRule::check),
     READS(ReadRule::check),
     WATCHES(WatchRule::check),
+    WEBHOOKS(WebhookRule::check),
+    DNS(DnsRule::check),
     DIGESTS(DigestRule::check),
     CONNECTIONS(ConnectionRule::check),
     OUTAGES(OutageRule::check),

@@ -60,7 +60,9 @@ public record Connection(
         /** A request at least every second. */
         LONG,
         /** Long silences between requests, without keepalives. */
-        IDLE
+        IDLE,
+        /** UDP only: as {@code LONG}, but all datagrams after the first exchange are fragmented. */
+        FRAGMENTED
     }
 
     /** How the connection ended. */

@@ -18,10 +18,21 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
     @JsonSubTypes.Type(value = WatchReceived.class, name = "watch-received"),
     @JsonSubTypes.Type(value = Disruption.class, name = "disruption"),
     @JsonSubTypes.Type(value = Connection.class, name = "connection"),
-    @JsonSubTypes.Type(value = HostLoad.class, name = "host-load")
+    @JsonSubTypes.Type(value = HostLoad.class, name = "host-load"),
+    @JsonSubTypes.Type(value = DnsChanged.class, name = "dns-changed"),
+    @JsonSubTypes.Type(value = WebhookReceived.class, name = "webhook-received")
 })
 public sealed interface Event
-        permits RunStarted, RunEnded, Call, WatchOpened, WatchReceived, Disruption, Connection, HostLoad {
+        permits RunStarted,
+                RunEnded,
+                Call,
+                WatchOpened,
+                WatchReceived,
+                Disruption,
+                Connection,
+                HostLoad,
+                DnsChanged,
+                WebhookReceived {
     /** Returns the time of the event, or of its start if it has a duration. */
     long at();
 }

@@ -8,6 +8,8 @@ import io.quorumlb.storm.run.api.Cluster;
 import io.quorumlb.storm.run.api.Observers;
 import io.quorumlb.storm.run.api.Reads;
 import io.quorumlb.storm.run.api.Workload;
+import io.quorumlb.storm.run.external.NameServer;
+import io.quorumlb.storm.run.external.WebhookReceiver;
 import io.quorumlb.storm.run.lab.LabSetup;
 import io.quorumlb.storm.run.lab.Shell;
 import io.quorumlb.storm.run.lab.StepResult;
@@ -24,6 +26,7 @@ import io.quorumlb.storm.run.record.Recorder;
 import io.quorumlb.storm.run.record.Signal;
 import io.quorumlb.storm.run.record.Workers;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,8 +48,8 @@ final class Storm {
 
     private static final Duration CATCH_UP = Duration.ofMinutes(1);
 
-    /** The lab and the checkout that has its scripts. */
-    record Lab(Shell shell, Cluster cluster, Path checkout) {}
+    /** The lab, the checkout that has its scripts, and the address at which its nodes reach this process. */
+    record Lab(Shell shell, Cluster cluster, Path checkout, InetAddress host) {}
 
     private final Lab lab;
     private final Plan plan;
@@ -121,6 +124,7 @@ final class Storm {
                 try (var sending = new Workers(this::fail)) {
                     var traffic = new Traffic(lab.shell(), lab.checkout(), recorder);
                     sending.start("traffic", signal -> traffic.run(plan.seed(), setup.listeners(), signal));
+                    startServers(sending);
                     runRounds();
                     progress.print("checking and closing the open connections");
                 }
@@ -139,6 +143,18 @@ final class Storm {
         }
         recorder.write(new RunEnded(recorder.now(), String.join("; ", errors)));
         progress.print("%s steps (%s skipped); %s".formatted(results.size(), skipped, recorder.counts()));
+    }
+
+    private void startServers(Workers workers) {
+        workers.start(
+                "dns", signal -> new NameServer(recorder, plan).run(lab.host(), api("dns"), workload::isCalm, signal));
+        workers.start(
+                "webhook",
+                signal -> new WebhookReceiver(recorder, plan.seed()).run(lab.host(), api("webhook"), signal));
+    }
+
+    private ApiClient api(String name) {
+        return new ApiClient(lab.cluster(), recorder, plan.seed(), name);
     }
 
     private void runRounds() {
@@ -176,7 +192,7 @@ final class Storm {
 
     private void run(Step step) {
         progress.print("  begin  " + step);
-        var api = new ApiClient(lab.cluster(), recorder, plan.seed(), "step" + steps.incrementAndGet());
+        ApiClient api = api("step" + steps.incrementAndGet());
         StepResult result = new StepRunner(lab.shell(), lab.cluster(), recorder, api, step, stop).run();
         results.add(result);
         progress.print(
@@ -198,7 +214,7 @@ final class Storm {
 
     /** Reads the configuration from a node, linearizably, and returns its revision. */
     private long readConfiguration(String node) {
-        var api = new ApiClient(lab.cluster(), recorder, plan.seed(), "runner");
+        ApiClient api = api("runner");
         List<Call> attempts = new ArrayList<>();
         Poll.require(node + " has not exported the configuration", CATCH_UP, () -> {
             attempts.add(api.call(node, Reads.LINEARIZABLE_EXPORT));

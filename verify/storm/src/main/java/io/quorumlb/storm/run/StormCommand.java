@@ -10,6 +10,7 @@ import io.quorumlb.storm.run.record.Progress;
 import io.quorumlb.storm.run.record.Signal;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
 public final class StormCommand {
     private static final int USAGE = 64;
     private static final int API_PORT = 7400;
+    private static final InetAddress LAB_HOST = InetAddress.ofLiteral("172.30.0.254");
     private static final DateTimeFormatter FILE_TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -82,7 +84,7 @@ public final class StormCommand {
                 .map(address -> InetSocketAddress.createUnresolved(address, API_PORT))
                 .toList();
         try (var cluster = new Cluster(nodes, Optional.of(checkout.resolve("cluster-compose/.state/access")))) {
-            return run(new Storm.Lab(Shell.in(checkout), cluster, checkout), plan, history, System.out, stop);
+            return run(new Storm.Lab(Shell.in(checkout), cluster, checkout, LAB_HOST), plan, history, System.out, stop);
         }
     }
 

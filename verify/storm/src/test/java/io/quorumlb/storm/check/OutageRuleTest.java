@@ -40,6 +40,14 @@ class OutageRuleTest {
     }
 
     @Test
+    void onlyFragmentsStallWithoutAController() {
+        Supplier<Scenario> killed = () -> new Scenario().fault(Kind.KILL_CONTROLLER, 30, 40, "n2");
+        assertAllowed("fragments without a controller", killed.get().stalledFragments(31, 41));
+        assertForbidden(killed.get().stalledFragments(31, 45));
+        assertForbidden(killed.get().stalled("be1", 31, 41));
+    }
+
+    @Test
     void storyShowsTheBoundThatWasExceeded() {
         Finding finding =
                 assertForbidden(scenario.fault(Kind.KILL_MEMBER, 30, 60, "be1").failing(30, 36, Outcome.REFUSED));

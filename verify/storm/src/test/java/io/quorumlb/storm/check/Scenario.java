@@ -11,6 +11,7 @@ import io.quorumlb.proto.v1.ClusterEvent;
 import io.quorumlb.proto.v1.CommittedChange;
 import io.quorumlb.proto.v1.ConnectionTableState;
 import io.quorumlb.proto.v1.DeleteMemberRequest;
+import io.quorumlb.proto.v1.DiscoveryState;
 import io.quorumlb.proto.v1.DrainMemberRequest;
 import io.quorumlb.proto.v1.ExportRequest;
 import io.quorumlb.proto.v1.ExportResponse;
@@ -262,6 +263,15 @@ public final class Scenario {
         return add(Call.failed(micros(at), micros(at + 0.1), "writer", "n2", request, code, "refused"));
     }
 
+    /** Commits the DNS state of a member in another pool. */
+    Scenario discover(double at, String address, DiscoveryState state) {
+        revision++;
+        return commit(
+                at,
+                "member { member { pool: 'dns' name: '%s' address: '%1$s' discovery { state: %s } } }"
+                        .formatted(address, state));
+    }
+
     /** Commits a generation of the pool. */
     public Scenario generation(double at, GenerationCause cause) {
         generation++;
@@ -390,13 +400,34 @@ public final class Scenario {
                 served(micros(from - 5), micros(to), member, List.of(new Connection.Stall(micros(from), micros(to)))));
     }
 
+    /** Adds a flow of fragmented datagrams with one late response. */
+    Scenario stalledFragments(double from, double to) {
+        return add(served(
+                micros(from - 5),
+                micros(to),
+                "be1",
+                List.of(new Connection.Stall(micros(from), micros(to))),
+                Transport.UDP,
+                Connection.Pattern.FRAGMENTED));
+    }
+
     private static Connection served(long at, long end, String member, List<Connection.Stall> stalls) {
+        return served(at, end, member, stalls, Transport.TCP, Connection.Pattern.SHORT);
+    }
+
+    private static Connection served(
+            long at,
+            long end,
+            String member,
+            List<Connection.Stall> stalls,
+            Transport transport,
+            Connection.Pattern pattern) {
         return new Connection(
                 at,
                 end,
                 "web",
-                Transport.TCP,
-                Connection.Pattern.SHORT,
+                transport,
+                pattern,
                 "",
                 OptionalLong.of(at + 500),
                 member,

@@ -13,6 +13,7 @@ import io.quorumlb.storm.history.History;
 import io.quorumlb.storm.history.HistoryReader;
 import io.quorumlb.storm.history.HostLoad;
 import io.quorumlb.storm.history.WatchReceived;
+import io.quorumlb.storm.history.WebhookReceived;
 import io.quorumlb.storm.run.api.Reads;
 import io.quorumlb.storm.run.lab.Shell;
 import io.quorumlb.storm.run.plan.Action;
@@ -27,6 +28,7 @@ import io.quorumlb.testing.Repository;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -78,7 +80,7 @@ final class StormTest {
         int exitCode;
         try (var dev = new DevLab(PORT, Layout.FLAT)) {
             String before = configuration(dev);
-            var lab = new Storm.Lab(shell(), dev.cluster(), Repository.ROOT);
+            var lab = new Storm.Lab(shell(), dev.cluster(), Repository.ROOT, InetAddress.getLoopbackAddress());
             exitCode = StormCommand.run(lab, plan, file, new PrintStream(printed, true, UTF_8), stop);
             System.out.println(printed.toString(UTF_8));
             assertEquals(before, configuration(dev), () -> printed.toString(UTF_8));
@@ -111,6 +113,8 @@ final class StormTest {
                 .anyMatch(call -> call.node().equals("n2") && call.response().isEmpty()));
         assertTrue(history.all(WatchReceived.class).stream()
                 .anyMatch(received -> received.response().getEventsCount() > 0));
+        assertTrue(history.all(WebhookReceived.class).stream()
+                .anyMatch(request -> request.body().contains("dns-172.30.0.")));
         List<HostLoad> load = history.all(HostLoad.class);
         assertEquals(
                 load.getLast().end(),

@@ -11,6 +11,7 @@ import io.quorumlb.proto.v1.CreateMemberRequest;
 import io.quorumlb.proto.v1.CreatePoolRequest;
 import io.quorumlb.proto.v1.CreatePrefixListRequest;
 import io.quorumlb.proto.v1.CreateSegmentRequest;
+import io.quorumlb.proto.v1.CreateWebhookRequest;
 import io.quorumlb.proto.v1.DeleteCascadeRequest;
 import io.quorumlb.proto.v1.DeleteListenerRequest;
 import io.quorumlb.proto.v1.DeleteLoadBalancerRequest;
@@ -18,6 +19,7 @@ import io.quorumlb.proto.v1.DeleteMemberRequest;
 import io.quorumlb.proto.v1.DeletePoolRequest;
 import io.quorumlb.proto.v1.DeletePrefixListRequest;
 import io.quorumlb.proto.v1.DeleteSegmentRequest;
+import io.quorumlb.proto.v1.DeleteWebhookRequest;
 import io.quorumlb.proto.v1.DrainMemberRequest;
 import io.quorumlb.proto.v1.DrainSpec;
 import io.quorumlb.proto.v1.EmptyPolicy;
@@ -54,10 +56,13 @@ import io.quorumlb.proto.v1.SetMemberWeightRequest;
 import io.quorumlb.proto.v1.SetPoolGuardsRequest;
 import io.quorumlb.proto.v1.SetPoolMinEligibleRequest;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.proto.v1.TestWebhookRequest;
 import io.quorumlb.proto.v1.UndoRequest;
 import io.quorumlb.proto.v1.UpdateMemberRequest;
 import io.quorumlb.proto.v1.UpdatePoolRequest;
 import io.quorumlb.proto.v1.UpdatePrefixListRequest;
+import io.quorumlb.proto.v1.UpdateWebhookRequest;
+import io.quorumlb.proto.v1.WebhookSettings;
 import io.quorumlb.storm.history.Call;
 import io.quorumlb.storm.run.plan.Dice;
 import io.quorumlb.storm.run.plan.Layout;
@@ -86,6 +91,7 @@ final class ScratchWrites {
     private static final String LOAD_BALANCER = Service.PREFIX + "lb";
     private static final String PREFIX_LIST = Service.PREFIX + "list";
     private static final String SEGMENT = Service.PREFIX + "segment";
+    private static final String WEBHOOK = Service.PREFIX + "unreachable";
     private static final List<String> MEMBERS = List.of("be1", "be2", "be3");
 
     /** Takes no traffic. It has an address of its own, because a wrong MAC address would cut off a real host. */
@@ -129,7 +135,8 @@ final class ScratchWrites {
 
     /** Notes the revision of a write that certainly created one, which {@code Undo} can then revert. */
     void acknowledged(Call call, long revision) {
-        if (call.method().matches("Create.*|Delete.*|SetLabels")) {
+        if (call.method().matches("Create.*|Delete.*|SetLabels")
+                && !call.method().endsWith("Webhook")) {
             ownRevision = revision;
         }
     }
@@ -183,6 +190,10 @@ final class ScratchWrites {
                         .setDurationMillis(dice.between(2_000, 8_000)),
                 () -> ReleaseMemberRequest.newBuilder().setPool(POOL).setMember(anyMember()),
                 this::changeMembers,
+                () -> CreateWebhookRequest.newBuilder().setName(WEBHOOK).setSettings(webhook()),
+                () -> UpdateWebhookRequest.newBuilder().setName(WEBHOOK).setSettings(webhook()),
+                () -> TestWebhookRequest.newBuilder().setName(WEBHOOK),
+                () -> DeleteWebhookRequest.newBuilder().setName(WEBHOOK),
                 () -> CreateListenerRequest.newBuilder().setListener(listener()),
                 () -> DeleteListenerRequest.newBuilder().setName(POOL),
                 () -> SetListenerWhenEmptyRequest.newBuilder().setListener(POOL).setWhenEmpty(emptyPolicy()),
@@ -308,6 +319,15 @@ final class ScratchWrites {
                 .setPool(POOL)
                 .setWhenEmpty(emptyPolicy())
                 .putAllLabels(labels())
+                .build();
+    }
+
+    /** Has no receiver, which must delay neither the cluster nor another webhook. */
+    private WebhookSettings webhook() {
+        return WebhookSettings.newBuilder()
+                .setUrl("http://127.0.0.1:9/" + uniqueValue())
+                .addSecrets("whsec_" + "A".repeat(32))
+                .setMaxAttempts(dice.between(1, 5))
                 .build();
     }
 

@@ -107,7 +107,7 @@ final class ServiceChanges {
                 .forEach(listener -> site.addListeners(listener.toBuilder()
                         .setAllowList(allowed.getName())
                         .setDenyList(denied.getName())
-                        .setFragments(dice.percent(50))));
+                        .setFragments(dice.percent(50) || listener.getFragments())));
         return new Change(
                 ApplyRequest.newBuilder().setSite(site),
                 ApplyRequest.newBuilder().setSite(Site.newBuilder().addAllListeners(service.listeners())));

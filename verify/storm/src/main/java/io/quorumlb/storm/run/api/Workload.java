@@ -46,6 +46,10 @@ public final class Workload {
         calm = true;
     }
 
+    public boolean isCalm() {
+        return calm;
+    }
+
     /** Starts all clients, for a cluster with the given slot function. */
     public void start(Workers workers, SlotFunction slotFunction) {
         for (int i = 1; i <= SCRATCH_CLIENTS; i++) {

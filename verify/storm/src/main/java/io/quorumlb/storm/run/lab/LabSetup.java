@@ -5,6 +5,7 @@ import io.quorumlb.net.Tunnel;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.DeleteCascadeRequest;
 import io.quorumlb.proto.v1.DeletePrefixListRequest;
+import io.quorumlb.proto.v1.DeleteWebhookRequest;
 import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.GetClusterStatusRequest;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
@@ -13,6 +14,8 @@ import io.quorumlb.proto.v1.ListPoolsRequest;
 import io.quorumlb.proto.v1.ListPoolsResponse;
 import io.quorumlb.proto.v1.ListServicesRequest;
 import io.quorumlb.proto.v1.ListServicesResponse;
+import io.quorumlb.proto.v1.ListWebhooksRequest;
+import io.quorumlb.proto.v1.ListWebhooksResponse;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.MoveVipRequest;
 import io.quorumlb.proto.v1.ObjectKind;
@@ -180,6 +183,10 @@ public final class LabSetup {
     }
 
     private static void deleteStormObjects(ApiClient api) {
+        api.require(ListWebhooksRequest.getDefaultInstance(), ListWebhooksResponse.class).getWebhooksList().stream()
+                .filter(webhook -> webhook.getName().startsWith(Service.PREFIX))
+                .forEach(
+                        webhook -> commit(api, DeleteWebhookRequest.newBuilder().setName(webhook.getName())));
         Site site = export(api);
         site.getPoolsList().forEach(pool -> delete(api, ObjectKind.OBJECT_KIND_POOL, pool.getName()));
         site.getLoadBalancersList().forEach(lb -> delete(api, ObjectKind.OBJECT_KIND_LOAD_BALANCER, lb.getName()));

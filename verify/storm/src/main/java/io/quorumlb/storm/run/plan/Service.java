@@ -72,6 +72,7 @@ public record Service(Layout layout, Forwarding mode, boolean ipv6, OnFailure on
                         .setProtocol(Protocol.PROTOCOL_UDP)
                         .setPort(direct ? udpPort : 53)
                         .setMemberPort(udpPort)
+                        .setFragments(true)
                         .build());
     }
 

@@ -39,8 +39,6 @@ final class WritesTest {
                         .filter(method -> method.getInputType().findFieldByName("options") != null)
                         .map(MethodDescriptor::getName)
                         .filter(name -> !NODE_WRITES.contains(name))
-                        // Storms do not cover webhooks: the lab has no receiver.
-                        .filter(name -> !name.endsWith("Webhook"))
                         .collect(Collectors.toCollection(TreeSet::new));
         // Only the flat layout has owned VIPs.
         Plan plan = Planner.plan(1, Layout.FLAT, List.of(Forwarding.FORWARDING_SOURCE_NAT), Duration.ZERO);

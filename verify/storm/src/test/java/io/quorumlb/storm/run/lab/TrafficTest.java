@@ -182,7 +182,7 @@ final class TrafficTest {
         Set<Integer> knownPorts = new HashSet<>();
         serve(() -> {
             while (true) {
-                var packet = new DatagramPacket(new byte[100], 100);
+                var packet = new DatagramPacket(new byte[4096], 4096);
                 socket.receive(packet);
                 boolean first = knownPorts.add(packet.getPort());
                 if (!(first && behaviour.equals("drops"))) {
