@@ -43,8 +43,8 @@ final class NamespaceCluster implements AutoCloseable {
         data: %3$s/data
         socket: %3$s/api.sock
         ovs: {bridge: br0, rundir: %3$s}
-        dataplane: {datapathType: %4$s}
-        """.formatted(host.name(), address, directory, PrivateSwitch.onKernel() ? "system" : "netdev")
+        dataplane: {datapathType: netdev}
+        """.formatted(host.name(), address, directory)
                             + links);
             assertEquals(0, lbnode("setup").onExit().join().exitValue(), this::log);
             controller = lbnode();
@@ -86,13 +86,13 @@ final class NamespaceCluster implements AutoCloseable {
     /** Waits for a condition; a failure shows the node's state. The limit allows for a JVM's start on a busy host. */
     void await(String what, BooleanSupplier condition) {
         long deadline = System.nanoTime()
-                + Duration.ofMinutes(2).multipliedBy(FlatNetwork.SLOWNESS).toNanos();
+                + Duration.ofMinutes(2).toNanos();
         while (!condition.getAsBoolean()) {
             assertTrue(
                     controller.isAlive() && System.nanoTime() < deadline,
                     () -> "no '%s'%n%s".formatted(what, describe()));
             LockSupport.parkNanos(
-                    Duration.ofMillis(300).multipliedBy(FlatNetwork.SLOWNESS).toNanos());
+                    Duration.ofMillis(300).toNanos());
         }
     }
 

@@ -1,5 +1,8 @@
 package io.quorumlb.lbctl;
 
+import io.quorumlb.testing.Namespace;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.nio.file.Files;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -104,19 +107,13 @@ class TunnelClustersTest {
         cleanups.forEach(Runnable::run);
     }
 
-    /** Not every kernel has GRE, but that of the emulated machine does. */
-    static Stream<Arguments> tunnels() {
-        return Stream.of(
-                Arguments.of(1, "vxlan", 1450),
-                PrivateSwitch.onKernel() ? Arguments.of(3, "gre", 1472) : Arguments.of(3, "vxlan", 1450));
-    }
-
-    @ParameterizedTest(name = "{1} from link {0}")
-    @MethodSource("tunnels")
-    void servesMembersBehindARouter(int link, String type, int mtu) {
+    /** Not every kernel has GRE; {@code make test-kernel} tests it with Linux members. */
+@ParameterizedTest(name = "from link {0}")
+@ValueSource(ints = {1, 3})
+    void servesMembersBehindARouter(int link) {
         NamespaceCluster cluster = link == 1 ? a : b;
         String pool = "web" + ++number;
-        List<IpAddress> vips = createService(cluster, link, pool, "--tunnel-type " + type);
+        List<IpAddress> vips = createService(cluster, link, pool, "--tunnel-type vxlan");
 
         // Both members respond at their own address, and all replies from the VIP come through one router.
         setUp(cluster, pool, members.getLast());
@@ -131,11 +128,11 @@ class TunnelClustersTest {
             assertEquals(
                     List.of(vip, FlatFixture.farClient(vip.family())), List.of(datagram.called(), datagram.client()));
             assertEquals(vip, client.datagram(vip, number, FRAGMENTED).called());
-            assertPathMtuDiscovery(vip, mtu);
+            assertPathMtuDiscovery(vip, 1450);
         }
         assertFragmentedIfAllowed(vips.getFirst());
         String trace = cluster.lbctl("trace tcp 10.9.0.51:4000 %s:%d".formatted(vips.getFirst(), number));
-        assertTrue(trace.contains("through %s with key 20821 via router 10.%d.0.1".formatted(type, link)), trace);
+        assertTrue(trace.contains("through vxlan with key 20821 via router 10.%d.0.1".formatted(link)), trace);
 
         List<Greeting> connections = open(vips);
         assertEquals(Set.of("m1", "m2"), servers(connections));
@@ -144,7 +141,7 @@ class TunnelClustersTest {
         assertAlive(connections);
 
         cluster.ovs().kill();
-        cluster.ovs().restart("lb-" + type);
+        cluster.ovs().restart("lb-vxlan");
         awaitServers(cluster, vips.getFirst(), "m2");
         assertAlive(connections);
     }
@@ -185,6 +182,34 @@ class TunnelClustersTest {
                 .toList();
         assertTrue(Collections.min(ages) >= seconds, () -> ages + " after " + seconds);
     }
+
+/** The member without the VIP routes its probes back to the node, which must not respond in its place. */
+@ParameterizedTest
+@ValueSource(strings = {"{type: icmp}", "{type: dns, port: 53, dnsName: web.test}"})
+@Tag("long")
+void checksDiscoveredMembersThroughTheTunnel(String monitor, @TempDir Path directory) throws IOException {
+String pool = "web" + ++number;
+IpAddress vip = FlatFixture.address(IpFamily.IPV4, 1, number);
+members.forEach(member -> member.serve(number));
+Path manifest = Files.writeString(directory.resolve("pool.yaml"),
+"pools: [{name: %s, forwarding: tunnel, dns: 'web.test:%d', monitor: %s}]".formatted(pool, number, monitor));
+a.lbctl("apply -f " + manifest);
+createListeners(a, pool, vip, "");
+members.forEach(member -> setUp(a, pool, member));
+Namespace routing = members.getFirst().namespace();
+routing.ip("address", "flush", "to", vip + "/32");
+routing.run("sh", "-ec", "sysctl -qw net.ipv4.ip_forward=1; ip address replace 192.0.2.1/32 dev lbvxlan20821");
+String dnsmasq = "dnsmasq -d -C /dev/null --no-resolv --host-record=web.test,10.8.0.21 --host-record=web.test,10.8.0.22";
+Process server = new ProcessBuilder(members.getLast().namespace().inside(dnsmasq.split(" ", -1))).start();
+try {
+a.lbctl("pool set %s --dns-server 10.8.0.22 --dns-segment lan".formatted(pool));
+awaitServers(a, vip, "m2");
+a.awaitOutput("member explain %s/dns-10.8.0.21-%d".formatted(pool, number), "lacks VIP|at VIP");
+} finally {
+server.destroyForcibly().onExit().join();
+routing.run("sysctl", "-qw", "net.ipv4.ip_forward=0");
+}
+}
 
     @Test
     void sourceNatPoolOverflowsToAnotherCluster() {
@@ -259,7 +284,7 @@ class TunnelClustersTest {
         // A healthy tunnel fallback serves the clients that reach b by a route, but no overflow.
         String onward = pool + "-onward";
         b.lbctl("pool create " + onward + " --forwarding tunnel" + CHECK);
-        b.lbctl("listener set %s --when-empty pool=%s".formatted(listener, onward));
+        Stream.of(listener, pool + "-4udp-overflow").forEach(name -> b.lbctl("listener set %s --when-empty pool=%s".formatted(name, onward)));
         setUp(b, onward, members.getLast());
         addMember(b, onward, "m2", "10.8.0.22", "serving");
         b.lbctl("member drain %s/m3 --wait installed".formatted(pool));
@@ -269,7 +294,8 @@ class TunnelClustersTest {
                         && b.ovs()
                                 .ofctl("dump-flows", "table=130,tun_dst=254.176.0.1")
                                 .matches("(?s).*n_packets=[1-9].*"));
-        network.router().ip("route", "add", vip.toString(), "via", "10.2.0.11");
+        assertEquals(FlatHost.TIMEOUT, client.result("udp", vip, number, FRAGMENTED, 1));
+network.router().ip("route", "add", vip.toString(), "via", "10.2.0.11");
         awaitServers(b, vip, "m2");
     }
 
