@@ -36,6 +36,7 @@ public final class Inventory {
     /** The listeners of each Service as the switches last confirmed them. */
     private final SortedMap<ServiceId, List<Listener>> verified = new TreeMap<>();
 
+    private final SortedSet<ServiceId> unbatched = new TreeSet<>();
     private final SortedSet<IpAddress> avoided = new TreeSet<>();
 
     private UsedAddresses used = new UsedAddresses();
@@ -108,6 +109,7 @@ public final class Inventory {
         release(services.remove(id));
         incomplete.remove(id);
         verified.remove(id);
+        unbatched.remove(id);
         dirty.mark(id);
     }
 
@@ -141,6 +143,11 @@ public final class Inventory {
                         used.add(vip);
                     }
                 });
+    }
+
+    /** Gives each Service of a rejected batch a write of its own, so that the error reaches only the one that caused it. */
+    public void split(ServiceBatch rejected) {
+        unbatched.addAll(rejected.services());
     }
 
     /** Returns the keys that the updates since the last call have affected; none until both clusters are known. */
@@ -213,6 +220,14 @@ public final class Inventory {
 
     boolean isVerified(Step.Verify step) {
         return step.listeners().equals(verified.get(step.id()));
+    }
+
+    boolean mayBatch(ServiceId id) {
+        return !unbatched.contains(id);
+    }
+
+    UsedAddresses used() {
+        return used;
     }
 
     Optional<IpAddress> firstFree(AddressRange range) {

@@ -20,6 +20,7 @@ import io.quorumlb.kube.reconcile.Inventory;
 import io.quorumlb.kube.reconcile.Key;
 import io.quorumlb.kube.reconcile.Ownership;
 import io.quorumlb.kube.reconcile.Reconciler;
+import io.quorumlb.kube.reconcile.ServiceBatch;
 import io.quorumlb.kube.reconcile.Step;
 import java.net.HttpURLConnection;
 import java.time.Duration;
@@ -182,8 +183,10 @@ public final class Controller {
             return;
         }
         long plannedAt = inventory.revision();
+        Optional<ServiceBatch> batch = ServiceBatch.plan(inventory, key, queue.waiting(), Instant.now());
         try {
-            long revision = balancer.write(step, plannedAt);
+            long revision =
+                    balancer.write(batch.<Step.Write>map(ServiceBatch::write).orElse(step), plannedAt);
             if (revision == plannedAt) {
                 fail(
                         key,
@@ -196,6 +199,10 @@ public final class Controller {
                     step instanceof Step.Prune ? "objects-deleted" : "objects-written",
                     key,
                     revision);
+            batch.stream()
+                    .flatMap(all -> all.services().stream().skip(1))
+                    .forEach(other ->
+                            LOG.info("event=objects-written {} revision={}", new Key.OfService(other), revision));
             metrics.writes.increment();
             metrics.deletions.increment(step instanceof Step.Prune ? 1 : 0);
             catchUp(key, revision);
@@ -207,6 +214,11 @@ public final class Controller {
             if (e.isConflict()) {
                 metrics.conflicts.increment();
                 catchUp(key, plannedAt + 1);
+                return;
+            }
+            if (batch.isPresent()) {
+                inventory.split(batch.get());
+                queue.addFirst(key);
                 return;
             }
             if (step instanceof Step.Upsert upsert) {
@@ -252,6 +264,9 @@ public final class Controller {
                 if (problem.isEmpty()) {
                     inventory.confirm(step);
                     queue.addFirst(key);
+                } else if (inventory.revision() > revision) {
+                    // The switches may just be installing a later write.
+                    queue.add(key);
                 } else {
                     fail(key, "NotInstalled", problem.get());
                 }

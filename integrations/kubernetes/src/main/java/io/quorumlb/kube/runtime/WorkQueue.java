@@ -2,6 +2,8 @@ package io.quorumlb.kube.runtime;
 
 import io.quorumlb.kube.reconcile.Key;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -64,6 +66,11 @@ final class WorkQueue {
         }
         cancelTimer(ready.getFirst());
         return Optional.of(ready.removeFirst());
+    }
+
+    /** Returns a view of the keys that are ready, in order. */
+    Collection<Key> waiting() {
+        return Collections.unmodifiableCollection(ready);
     }
 
     int size() {

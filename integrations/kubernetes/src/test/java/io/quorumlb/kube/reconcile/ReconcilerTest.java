@@ -78,6 +78,35 @@ class ReconcilerTest {
     }
 
     @Test
+    void newServicesShareOneWriteAndGetTheAddressesOfSingleWrites() {
+        scenario.put("a", spec());
+        scenario.put("b", spec().requireDualStack());
+        scenario.put("c", spec().addresses("10.60.0.101"));
+        scenario.put("d", spec().addresses("10.60.0.101").ports(tcp(81)));
+        long before = scenario.inventory.revision();
+        scenario.settle();
+
+        assertEquals(before + 1, scenario.inventory.revision());
+        assertEquals(
+                List.of("10.60.0.100", "10.60.0.102 fd00:60::100", "10.60.0.101", ""),
+                Stream.of("a", "b", "c", "d").map(scenario::addresses).toList());
+        assertEquals("AddressUnavailable", scenario.programmed("d").reason());
+    }
+
+    @Test
+    void rejectedBatchFailsOnlyTheServiceThatCausedIt() {
+        scenario.operatorApplies(
+                "{pools: [{name: other}], listeners: [{name: k.shop.b.v4-tcp-80, vip: 10.98.0.1, port: 80, protocol: tcp, pool: other}]}");
+        Stream.of("a", "b", "c").forEach(name -> scenario.put(name, spec()));
+        scenario.settle();
+
+        assertEquals(
+                List.of("10.60.0.100", "", "10.60.0.101"),
+                Stream.of("a", "b", "c").map(scenario::addresses).toList());
+        assertEquals(Reconciler.REJECTED, scenario.programmed("b").reason());
+    }
+
+    @Test
     void familiesAndPortsComeAndGoWithoutChangingTheAddress() {
         scenario.apply("dns", spec());
         scenario.apply("dns", spec().requireDualStack().ports(tcp(53), udp(53)));

@@ -230,8 +230,9 @@ final class Scenario {
 
     private void write(Key key, Step.Write step) {
         long planned = inventory.revision();
+        Optional<ServiceBatch> batch = ServiceBatch.plan(inventory, key, queue, now);
         try {
-            long revision = api.write(step, planned);
+            long revision = api.write(batch.<Step.Write>map(ServiceBatch::write).orElse(step), planned);
             assertNotEquals(planned, revision, () -> "this write changed nothing: " + step);
             catchUp(revision);
         } catch (RejectedException e) {
@@ -244,6 +245,11 @@ final class Scenario {
                 return;
             }
             rejections.add(message);
+            if (batch.isPresent()) {
+                inventory.split(batch.get());
+                queue.addFirst(key);
+                return;
+            }
             if (step instanceof Step.Upsert upsert) {
                 e.fieldErrors().forEach(error -> inventory.avoidRejectedVip(upsert, error.field()));
             }
