@@ -23,6 +23,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.report.VipHealth;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.vip.VipPlan;
 import java.time.Duration;
@@ -172,6 +173,25 @@ class VipFailoverTest {
         sim.log.operator(new Command.AssignVips(List.of(VipAssignment.move(OF_N2, N3)), "test"));
 
         cluster.awaitMovedFrom(OF_N2, N3, Duration.ofSeconds(5));
+    }
+
+    @Test
+    void steadyNewVipsDoNotKeepAnOwnerFromVerifyingAnEarlierOne() {
+        sim.log.operator(new Command.AssignVips(List.of(VipAssignment.move(OF_N2, N3)), "test"));
+        VipOwner owner = cluster.owner(OF_N2);
+        for (int host = 100; host < 145; host++) {
+            if (host > 100) {
+                sim.log.operator(
+                        new Command.DeleteListener(OwnedVipCluster.listener(IpAddress.parse("10.30.0." + (host - 1)))));
+            }
+            IpAddress vip = IpAddress.parse("10.30.0." + host);
+            cluster.addListener(vip);
+            sim.log.operator(new Command.AssignVips(List.of(VipAssignment.move(vip, N1)), "test"));
+            sim.tick(Duration.ofMillis(100));
+        }
+
+        assertEquals(owner, cluster.owner(OF_N2));
+        assertEquals(VipHealth.State.ANSWERED, cluster.health(N1, OF_N2).state());
     }
 
     @Test

@@ -14,7 +14,6 @@ import io.quorumlb.ovs.pipeline.SegmentPort;
 import io.quorumlb.ovs.pipeline.SegmentVip;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -36,7 +35,7 @@ public final class VipVerification {
         step.datapath.verified().ifPresent(verified -> {
             var inputs = DecisionInputs.of(step.log.cluster(), verified);
             if (!inputs.isSameAs(before.verifiedInputs())) {
-                VipOwnerState after = verify(step, verified).orElse(before);
+                VipOwnerState after = verify(step, verified);
                 step.gateways = step.gateways.withVips(after.withVerifiedInputs(inputs));
                 step.dirty |= !after.report().equals(before.report());
                 if (after.report().verifiedRevision() > before.report().verifiedRevision()) {
@@ -46,12 +45,15 @@ public final class VipVerification {
         });
     }
 
-    /** Returns the new state; empty if the switch was verified for an earlier ownership. */
-    private static Optional<VipOwnerState> verify(StepContext step, SwitchIntent verified) {
+    /** A switch that was verified for an earlier ownership reports that revision, because under steady changes it never has the latest. */
+    private static VipOwnerState verify(StepContext step, SwitchIntent verified) {
         ClusterState cluster = step.log.cluster();
         SortedMap<IpAddress, String> answered = new TreeMap<>();
         SortedSet<IpAddress> withdrawn = new TreeSet<>();
         SortedSet<IpAddress> yielded = new TreeSet<>();
+        VipOwnerState before = step.gateways.vips();
+        long newest = before.report().verifiedRevision();
+        long limit = Long.MAX_VALUE;
         for (var entry : cluster.vipOwners().entrySet()) {
             IpAddress vip = entry.getKey();
             String segment = cluster.model().segmentOf(vip).map(Segment::name).orElse("");
@@ -68,21 +70,26 @@ public final class VipVerification {
             if (port == null
                     || installed == null
                     || installed.revision() != entry.getValue().revision()) {
-                return Optional.empty();
+                limit = Math.min(limit, entry.getValue().revision() - 1);
+                if (before.report().yielded().contains(vip)) {
+                    yielded.add(vip);
+                }
+                continue;
             }
+            newest = Math.max(newest, installed.revision());
             if (port.answers(vip)) {
                 answered.put(vip, attachment.interfaceName());
             } else if (own) {
                 (installed.owner() ? yielded : withdrawn).add(vip);
             }
         }
-        VipOwnerState before = step.gateways.vips();
+        long revision = limit == Long.MAX_VALUE ? cluster.ownership().lastRevision() : Math.min(newest, limit);
         SortedMap<VipConflict, Long> conflicts = new TreeMap<>(before.conflictRounds());
         conflicts.keySet().removeIf(conflict -> !answered.containsKey(conflict.vip()));
-        return Optional.of(before.with()
-                .report(new VipReport(cluster.ownership().lastRevision(), withdrawn, yielded, List.of()))
+        return before.with()
+                .report(new VipReport(revision, withdrawn, yielded, List.of()))
                 .answered(answered)
                 .build()
-                .withConflicts(conflicts));
+                .withConflicts(conflicts);
     }
 }
