@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.ovs.testbed.FlatHost;
-import io.quorumlb.ovs.testbed.FlatNetwork;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,17 +34,14 @@ final class NamespaceCluster implements AutoCloseable {
         directory = Files.createDirectory(parent.resolve(host.name()));
         ovs = PrivateSwitch.inNamespace(directory, host.namespace());
         try {
-            Files.writeString(
-                    directory.resolve("node.yaml"),
-                    """
+            Files.writeString(directory.resolve("node.yaml"), """
         node: n1
         cluster: {id: %s, nodes: [{id: n1, address: %s}]}
         data: %3$s/data
         socket: %3$s/api.sock
         ovs: {bridge: br0, rundir: %3$s}
         dataplane: {datapathType: netdev}
-        """.formatted(host.name(), address, directory)
-                            + links);
+        """.formatted(host.name(), address, directory) + links);
             assertEquals(0, lbnode("setup").onExit().join().exitValue(), this::log);
             controller = lbnode();
         } catch (IOException | AssertionError e) {
@@ -85,14 +81,12 @@ final class NamespaceCluster implements AutoCloseable {
 
     /** Waits for a condition; a failure shows the node's state. The limit allows for a JVM's start on a busy host. */
     void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime()
-                + Duration.ofMinutes(2).toNanos();
+        long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         while (!condition.getAsBoolean()) {
             assertTrue(
                     controller.isAlive() && System.nanoTime() < deadline,
                     () -> "no '%s'%n%s".formatted(what, describe()));
-            LockSupport.parkNanos(
-                    Duration.ofMillis(300).toNanos());
+            LockSupport.parkNanos(Duration.ofMillis(300).toNanos());
         }
     }
 

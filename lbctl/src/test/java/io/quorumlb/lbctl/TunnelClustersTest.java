@@ -1,8 +1,5 @@
 package io.quorumlb.lbctl;
 
-import io.quorumlb.testing.Namespace;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.nio.file.Files;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,9 +8,10 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.ovs.testbed.FlatHost;
 import io.quorumlb.ovs.testbed.FlatHost.Greeting;
-import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.ovs.testbed.RoutedNetwork;
+import io.quorumlb.testing.Namespace;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,8 +30,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Operates tunnels on two real one-node clusters, with real packets. A router joins all links: cluster {@code a} shares
@@ -108,8 +105,8 @@ class TunnelClustersTest {
     }
 
     /** Not every kernel has GRE; {@code make test-kernel} tests it with Linux members. */
-@ParameterizedTest(name = "from link {0}")
-@ValueSource(ints = {1, 3})
+    @ParameterizedTest(name = "from link {0}")
+    @ValueSource(ints = {1, 3})
     void servesMembersBehindARouter(int link) {
         NamespaceCluster cluster = link == 1 ? a : b;
         String pool = "web" + ++number;
@@ -183,33 +180,36 @@ class TunnelClustersTest {
         assertTrue(Collections.min(ages) >= seconds, () -> ages + " after " + seconds);
     }
 
-/** The member without the VIP routes its probes back to the node, which must not respond in its place. */
-@ParameterizedTest
-@ValueSource(strings = {"{type: icmp}", "{type: dns, port: 53, dnsName: web.test}"})
-@Tag("long")
-void checksDiscoveredMembersThroughTheTunnel(String monitor, @TempDir Path directory) throws IOException {
-String pool = "web" + ++number;
-IpAddress vip = FlatFixture.address(IpFamily.IPV4, 1, number);
-members.forEach(member -> member.serve(number));
-Path manifest = Files.writeString(directory.resolve("pool.yaml"),
-"pools: [{name: %s, forwarding: tunnel, dns: 'web.test:%d', monitor: %s}]".formatted(pool, number, monitor));
-a.lbctl("apply -f " + manifest);
-createListeners(a, pool, vip, "");
-members.forEach(member -> setUp(a, pool, member));
-Namespace routing = members.getFirst().namespace();
-routing.ip("address", "flush", "to", vip + "/32");
-routing.run("sh", "-ec", "sysctl -qw net.ipv4.ip_forward=1; ip address replace 192.0.2.1/32 dev lbvxlan20821");
-String dnsmasq = "dnsmasq -d -C /dev/null --no-resolv --host-record=web.test,10.8.0.21 --host-record=web.test,10.8.0.22";
-Process server = new ProcessBuilder(members.getLast().namespace().inside(dnsmasq.split(" ", -1))).start();
-try {
-a.lbctl("pool set %s --dns-server 10.8.0.22 --dns-segment lan".formatted(pool));
-awaitServers(a, vip, "m2");
-a.awaitOutput("member explain %s/dns-10.8.0.21-%d".formatted(pool, number), "lacks VIP|at VIP");
-} finally {
-server.destroyForcibly().onExit().join();
-routing.run("sysctl", "-qw", "net.ipv4.ip_forward=0");
-}
-}
+    /** The member without the VIP routes its probes back to the node, which must not respond in its place. */
+    @ParameterizedTest
+    @ValueSource(strings = {"{type: icmp}", "{type: dns, port: 53, dnsName: web.test}"})
+    @Tag("long")
+    void checksDiscoveredMembersThroughTheTunnel(String monitor, @TempDir Path directory) throws IOException {
+        String pool = "web" + ++number;
+        IpAddress vip = FlatFixture.address(IpFamily.IPV4, 1, number);
+        members.forEach(member -> member.serve(number));
+        Path manifest = Files.writeString(
+                directory.resolve("pool.yaml"),
+                "pools: [{name: %s, forwarding: tunnel, dns: 'web.test:%d', monitor: %s}]"
+                        .formatted(pool, number, monitor));
+        a.lbctl("apply -f " + manifest);
+        createListeners(a, pool, vip, "");
+        members.forEach(member -> setUp(a, pool, member));
+        Namespace routing = members.getFirst().namespace();
+        routing.ip("address", "flush", "to", vip + "/32");
+        routing.run("sh", "-ec", "sysctl -qw net.ipv4.ip_forward=1; ip address replace 192.0.2.1/32 dev lbvxlan20821");
+        String dnsmasq =
+                "dnsmasq -d -C /dev/null --no-resolv --host-record=web.test,10.8.0.21 --host-record=web.test,10.8.0.22";
+        Process server = new ProcessBuilder(members.getLast().namespace().inside(dnsmasq.split(" ", -1))).start();
+        try {
+            a.lbctl("pool set %s --dns-server 10.8.0.22 --dns-segment lan".formatted(pool));
+            awaitServers(a, vip, "m2");
+            a.awaitOutput("member explain %s/dns-10.8.0.21-%d".formatted(pool, number), "lacks VIP|at VIP");
+        } finally {
+            server.destroyForcibly().onExit().join();
+            routing.run("sysctl", "-qw", "net.ipv4.ip_forward=0");
+        }
+    }
 
     @Test
     void sourceNatPoolOverflowsToAnotherCluster() {
@@ -284,7 +284,8 @@ routing.run("sysctl", "-qw", "net.ipv4.ip_forward=0");
         // A healthy tunnel fallback serves the clients that reach b by a route, but no overflow.
         String onward = pool + "-onward";
         b.lbctl("pool create " + onward + " --forwarding tunnel" + CHECK);
-        Stream.of(listener, pool + "-4udp-overflow").forEach(name -> b.lbctl("listener set %s --when-empty pool=%s".formatted(name, onward)));
+        Stream.of(listener, pool + "-4udp-overflow")
+                .forEach(name -> b.lbctl("listener set %s --when-empty pool=%s".formatted(name, onward)));
         setUp(b, onward, members.getLast());
         addMember(b, onward, "m2", "10.8.0.22", "serving");
         b.lbctl("member drain %s/m3 --wait installed".formatted(pool));
@@ -295,7 +296,7 @@ routing.run("sysctl", "-qw", "net.ipv4.ip_forward=0");
                                 .ofctl("dump-flows", "table=130,tun_dst=254.176.0.1")
                                 .matches("(?s).*n_packets=[1-9].*"));
         assertEquals(FlatHost.TIMEOUT, client.result("udp", vip, number, FRAGMENTED, 1));
-network.router().ip("route", "add", vip.toString(), "via", "10.2.0.11");
+        network.router().ip("route", "add", vip.toString(), "via", "10.2.0.11");
         awaitServers(b, vip, "m2");
     }
 

@@ -2,6 +2,7 @@ package io.quorumlb.consensus.manifest;
 
 import io.quorumlb.consensus.machine.Command.CreateListener;
 import io.quorumlb.consensus.machine.Command.CreateMember;
+import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A desired configuration without IDs, in which objects refer to each other by name. Transient settings, namely guard
@@ -121,18 +123,29 @@ public record Manifest(
 
     /** Returns all objects of a model, including the members of linked pools but not retired members. */
     public static Manifest withCopies(Model model) {
+        return changedSince(Model.empty(), model);
+    }
+
+    /** Returns those objects of {@link #withCopies} that another model lacks or has in another version. */
+    public static Manifest changedSince(Model other, Model model) {
         return new Manifest(
-                List.copyOf(model.segments().values()),
-                List.copyOf(model.pools().values()),
-                model.members().values().stream()
+                changed(other.segments(), model.segments()).toList(),
+                changed(other.pools(), model.pools()).toList(),
+                changed(other.members(), model.members())
                         .filter(member -> !member.retired())
                         .map(member -> named(member, model))
                         .toList(),
-                model.listeners().values().stream()
+                changed(other.listeners(), model.listeners())
                         .map(listener -> named(listener, model))
                         .toList(),
-                List.copyOf(model.loadBalancers().values()),
-                List.copyOf(model.prefixLists().values()));
+                changed(other.loadBalancers(), model.loadBalancers()).toList(),
+                changed(other.prefixLists(), model.prefixLists()).toList());
+    }
+
+    private static <T> Stream<T> changed(IdMap<T> other, IdMap<T> objects) {
+        return other.isEmpty()
+                ? objects.values().stream()
+                : objects.changedSince(other).stream().flatMap(id -> objects.find(id).stream());
     }
 
     /** Returns the objects whose labels match the selector. */

@@ -25,6 +25,19 @@ public record Match(List<Term> terms, String unrecognised) implements Comparable
 
     /** Sorts the terms and rejects a duplicate field. */
     public Match {
+        terms = List.copyOf(isAscending(terms) ? terms : sort(terms));
+    }
+
+    private static boolean isAscending(List<Term> terms) {
+        for (int i = 1; i < terms.size(); i++) {
+            if (terms.get(i - 1).field().compareTo(terms.get(i).field()) >= 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static List<Term> sort(List<Term> terms) {
         var sorted = new ArrayList<Term>(terms);
         Collections.sort(sorted);
         for (int i = 1; i < sorted.size(); i++) {
@@ -33,7 +46,7 @@ public record Match(List<Term> terms, String unrecognised) implements Comparable
                         "match has " + sorted.get(i).field().ovsName() + " twice; give each field once");
             }
         }
-        terms = List.copyOf(sorted);
+        return sorted;
     }
 
     /** Returns the match for all packets. */
@@ -68,10 +81,16 @@ public record Match(List<Term> terms, String unrecognised) implements Comparable
      * @param term its field must not be in this match yet
      */
     public Match with(Term term) {
-        var longer = new ArrayList<Term>(terms.size() + 1);
-        longer.addAll(terms);
-        longer.add(term);
-        return new Match(longer, unrecognised);
+        var longer = new Term[terms.size() + 1];
+        int at = 0;
+        for (; at < terms.size() && terms.get(at).field().compareTo(term.field()) < 0; at++) {
+            longer[at] = terms.get(at);
+        }
+        longer[at] = term;
+        for (; at < terms.size(); at++) {
+            longer[at + 1] = terms.get(at);
+        }
+        return new Match(List.of(longer), unrecognised);
     }
 
     /** Returns the condition on a field, or empty if the field is a wildcard. */

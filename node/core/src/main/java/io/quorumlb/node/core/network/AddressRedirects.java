@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.network;
 
+import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
@@ -78,13 +79,18 @@ public final class AddressRedirects {
                 addresses.addAll(segment.allSources());
             }
         }
-        SortedSet<IpAddress> vips = new TreeSet<>(model.ownedVips().keySet());
+        model.ownedVips().forEach((vip, segment) -> {
+            if (attachment.equals(settings.segments().get(segment.name()))) {
+                addresses.add(vip);
+            }
+        });
         if (settings.bgp()) {
-            model.listeners().values().forEach(listener -> vips.add(listener.vip()));
+            model.listeners().values().stream()
+                    .map(Listener::vip)
+                    .filter(vip -> !addresses.contains(vip)
+                            && attachmentOf(settings, model, vip).equals(Optional.of(attachment)))
+                    .forEach(addresses::add);
         }
-        vips.stream()
-                .filter(vip -> attachmentOf(settings, model, vip).equals(Optional.of(attachment)))
-                .forEach(addresses::add);
         return addresses;
     }
 

@@ -8,10 +8,12 @@ import io.quorumlb.node.core.leader.PoolUpgrades;
 import io.quorumlb.node.core.query.GenerationVerification.Missing;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.report.PoolReportBuilder;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,8 +30,17 @@ public final class GenerationVerifications {
                 .filter(state.cluster().nodes()::isForwarding)
                 .toList();
         for (NodeId id : serving) {
-            NodeView node = ClusterViews.view(state, id, now);
-            Optional<PoolReport> report = ClusterViews.report(node, poolId);
+            // Waiters call this after every step, so it does not build the whole report of this node.
+            boolean own = id.equals(state.settings().self());
+            NodeView node =
+                    own ? new NodeView(id, true, Duration.ZERO, Optional.empty()) : ClusterViews.view(state, id, now);
+            Optional<PoolReport> report = own
+                    ? state.cluster()
+                            .model()
+                            .pools()
+                            .find(poolId)
+                            .map(pool -> PoolReportBuilder.build(state, pool, now))
+                    : ClusterViews.report(node, poolId);
             boolean verified = node.reachable()
                     && report.filter(pool -> pool.generation() >= generation && isVerified(pool.state()))
                             .isPresent();

@@ -7,7 +7,6 @@ import io.quorumlb.consensus.manifest.Manifest;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
-import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
@@ -190,12 +189,7 @@ public final class ManifestCodec {
         }
     }
 
-    /** Returns the configuration as a manifest, sorted by name and without cluster-assigned fields. */
-    static io.quorumlb.proto.v1.Site toWire(Model model) {
-        return toWire(Manifest.withCopies(model));
-    }
-
-    private static io.quorumlb.proto.v1.Site toWire(Manifest site) {
+    static io.quorumlb.proto.v1.Site toWire(Manifest site) {
         var message = io.quorumlb.proto.v1.Site.newBuilder();
         site.segments().forEach(segment -> message.addSegments(ModelCodec.toWire(segment)));
         site.pools().forEach(pool -> message.addPools(ModelCodec.toWire(pool)));

@@ -1,9 +1,9 @@
 package io.quorumlb.node.api.config;
 
 import com.google.protobuf.Message;
+import io.quorumlb.consensus.manifest.Manifest;
 import io.quorumlb.consensus.manifest.ManifestPlan;
 import io.quorumlb.consensus.manifest.PlannedChange;
-import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.wire.WireEnums;
@@ -23,19 +23,13 @@ final class ObjectChanges {
     private final SortedMap<String, Message> after;
 
     private ObjectChanges(Model before, Model after) {
-        this.before = objects(ManifestCodec.toWire(before));
-        this.after = objects(ManifestCodec.toWire(after));
+        this.before = objects(ManifestCodec.toWire(Manifest.changedSince(after, before)));
+        this.after = objects(ManifestCodec.toWire(Manifest.changedSince(before, after)));
     }
 
     /** Returns the changes in the order of application. */
     static List<ObjectChange> of(ManifestPlan.Changes plan, Model before, Model after) {
-        if (plan.changes().isEmpty()) {
-            return List.of();
-        }
-        // Large lists are costly to convert.
-        var changes = before.prefixLists().equals(after.prefixLists())
-                ? new ObjectChanges(before.withPrefixLists(IdMap.empty()), after.withPrefixLists(IdMap.empty()))
-                : new ObjectChanges(before, after);
+        var changes = new ObjectChanges(before, after);
         return plan.changes().stream().map(changes::toWire).toList();
     }
 
