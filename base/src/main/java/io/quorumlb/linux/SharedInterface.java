@@ -5,6 +5,7 @@ import io.quorumlb.linux.U32Filter.Chain;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv6Address;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -118,6 +119,20 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         } finally {
             CHANGING.unlock();
         }
+    }
+
+    /**
+     * Returns a value that changes with the interfaces and with the number of their filters. It costs about a tenth of
+     * {@link #read}, but does not show a replaced filter or a multicast group.
+     */
+    public List<Object> summary() throws LinuxException {
+        List<Object> summary = new ArrayList<>();
+        for (String each : List.of(name, hostEnd)) {
+            Optional<NetworkDevice> device = NetworkDevice.find(each);
+            summary.add(device);
+            summary.add(device.isPresent() ? new TrafficControl(device.get()).count() : 0);
+        }
+        return summary;
     }
 
     private Redirects read(NetworkDevice device, NetworkDevice end) throws LinuxException {

@@ -89,12 +89,22 @@ record TrafficControl(NetworkDevice device) {
         List<Installed> own = new ArrayList<>();
         List<Chain> foreign = new ArrayList<>();
         for (Hook hook : Hook.values()) {
-            NetlinkBatch request = request(RTM_GETTFILTER, NetlinkBatch.NLM_F_DUMP, 0, parent(hook), 0);
-            Filters found = parse(hook, NetlinkDump.read("listing the tc filters of " + device.name(), request));
+            Filters found = parse(hook, dump(hook));
             own.addAll(found.own());
             foreign.addAll(found.foreign());
         }
         return new Filters(own, foreign);
+    }
+
+    /** Returns the number of filters, tables and classifiers of both hooks, without parsing them. */
+    int count() throws LinuxException {
+        return dump(Hook.INGRESS).size() + dump(Hook.EGRESS).size();
+    }
+
+    private List<MemorySegment> dump(Hook hook) throws LinuxException {
+        return NetlinkDump.read(
+                "listing the tc filters of " + device.name(),
+                request(RTM_GETTFILTER, NetlinkBatch.NLM_F_DUMP, 0, parent(hook), 0));
     }
 
     /** Parses the kernel's list of the filters of one hook. */

@@ -7,19 +7,27 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.network.state.SharedLinkView;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.setup.SharedLink;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Reads and changes the tc filters of the node's shared links. Thread-safe. */
 final class SharedLinkFilters {
+    /** With more addresses, most reads only check that no filter was added or deleted. */
+    private static final int FEW_ADDRESSES = 50;
+
+    private static final int REUSES_MAX = 9;
+
+    private record LastRead(SharedInterface.Redirects found, List<Object> summary, int reuses) {}
+
     private final List<SharedInterface> devices;
+    private final Map<String, LastRead> lastReads = new HashMap<>();
     /** The error of the last change, by interface name. */
-    private final Map<String, String> errors = new ConcurrentHashMap<>();
+    private final Map<String, String> errors = new HashMap<>();
 
     SharedLinkFilters(List<SharedLink> links) {
         this.devices = links.stream().map(SharedLink::device).toList();
@@ -31,10 +39,10 @@ final class SharedLinkFilters {
     }
 
     /** Returns the state of each link, by interface name. */
-    SortedMap<String, SharedLinkView> read() throws LinuxException {
+    synchronized SortedMap<String, SharedLinkView> read() throws LinuxException {
         SortedMap<String, SharedLinkView> views = new TreeMap<>();
         for (SharedInterface device : devices) {
-            SharedInterface.Redirects found = device.read();
+            SharedInterface.Redirects found = read(device);
             SortedSet<IpAddress> host = new TreeSet<>(InterfaceAddresses.readAll());
             host.removeIf(address -> !address.routable());
             views.put(
@@ -49,10 +57,26 @@ final class SharedLinkFilters {
         return views;
     }
 
+    private SharedInterface.Redirects read(SharedInterface device) throws LinuxException {
+        LastRead last = lastReads.remove(device.name());
+        List<Object> summary =
+                last != null && last.found().addresses().size() > FEW_ADDRESSES ? device.summary() : List.of();
+        LastRead next = last != null
+                        && !summary.isEmpty()
+                        && summary.equals(last.summary())
+                        && last.found().exact()
+                        && last.reuses() < REUSES_MAX
+                ? new LastRead(last.found(), summary, last.reuses() + 1)
+                : new LastRead(device.read(), summary, 0);
+        lastReads.put(device.name(), next);
+        return next.found();
+    }
+
     /** Changes the filters. The next {@link #read} reports an error. */
-    void redirect(NodeEffect.RedirectAddresses desired) {
+    synchronized void redirect(NodeEffect.RedirectAddresses desired) {
         for (SharedInterface device : devices) {
             if (device.name().equals(desired.interfaceName())) {
+                lastReads.computeIfPresent(device.name(), (_, last) -> new LastRead(last.found(), List.of(), 0));
                 try {
                     device.redirect(desired.addresses());
                     errors.remove(device.name());
