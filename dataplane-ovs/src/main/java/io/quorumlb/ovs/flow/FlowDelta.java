@@ -104,6 +104,10 @@ public record FlowDelta(
     public static FlowDelta between(SortedMap<FlowKey, Flow> installed, Collection<Flow> desired) {
         List<Flow> sorted = new ArrayList<>(desired);
         sorted.sort(Comparator.comparing(Flow::key));
+        return betweenSorted(installed, sorted);
+    }
+
+    private static FlowDelta betweenSorted(SortedMap<FlowKey, Flow> installed, Collection<Flow> sorted) {
         List<Flow> add = new ArrayList<>();
         List<FlowKey> delete = new ArrayList<>();
         Iterator<Flow> installedFlows = installed.values().iterator();
@@ -118,6 +122,10 @@ public record FlowDelta(
                 continue;
             }
             last = flow;
+            if (flow.equals(current)) {
+                current = next(installedFlows);
+                continue;
+            }
             while (current != null && current.key().compareTo(flow.key()) < 0) {
                 delete.add(current.key());
                 current = next(installedFlows);
@@ -148,7 +156,7 @@ public record FlowDelta(
                 pool.prefixes().missingIn(held.prefixes()).forEach(add::add);
                 held.prefixes().missingIn(pool.prefixes()).forEach(flow -> delete.add(flow.key()));
             }
-            FlowDelta others = between(
+            FlowDelta others = betweenSorted(
                     held.others().mapped(InstalledFlow::flow),
                     pool.others().mapped(InstalledFlow::flow).values());
             add.addAll(others.add);

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Decides whether this node announces its VIP routes. It announces once its flows are verified and withdraws when it
@@ -328,13 +329,19 @@ public final class RouteAnnouncement {
     /** Returns one message for each address family that a listener needs and this node cannot forward. */
     public static List<String> problems(NodeState state) {
         return state.datapath().verified().stream()
-                .flatMap(verified -> verifiedVips(verified).stream()
-                        .filter(vip -> !state.cluster().model().disabledVips().contains(vip))
-                        .filter(vip -> needsNextHop(state, vip))
-                        .map(IpAddress::family)
-                        .distinct()
-                        .flatMap(family -> withdrawReason(state, verified, family).stream()))
+                .flatMap(verified -> Stream.of(IpFamily.values())
+                        .flatMap(family ->
+                                withdrawReason(state, verified, family)
+                                        .filter(_ -> needsNextHop(state, verified, family))
+                                        .stream()))
                 .toList();
+    }
+
+    private static boolean needsNextHop(NodeState state, SwitchIntent verified, IpFamily family) {
+        return verifiedVips(verified).stream()
+                .anyMatch(vip -> vip.family() == family
+                        && !state.cluster().model().disabledVips().contains(vip)
+                        && needsNextHop(state, vip));
     }
 
     /** An owned VIP needs the next hop only for the replies of a {@code nat} pool. */

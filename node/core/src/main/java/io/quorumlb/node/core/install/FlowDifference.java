@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.install;
 
+import io.quorumlb.node.core.install.state.SwitchComparison;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowSet;
@@ -22,12 +23,14 @@ import java.util.TreeMap;
  * @param scope the pools that may differ, with 0 for the flows of no pool; empty if any flow may
  * @param batch the pools that were compared; empty if that is the whole scope
  * @param affected the pools that the delta changes; empty if it may change how any pool forwards
+ * @param complete all flows of the intent, if they were built
  */
 record FlowDifference(
         Optional<SortedSet<Integer>> scope,
         Optional<SortedSet<Integer>> batch,
         FlowDelta delta,
-        Optional<SortedSet<Integer>> affected) {
+        Optional<SortedSet<Integer>> affected,
+        Optional<FlowSet> complete) {
     /** The number of pools that are compared, changed and verified in one batch. */
     static final int POOLS_MAX = 32;
 
@@ -51,8 +54,9 @@ record FlowDifference(
         Optional<SortedSet<Integer>> compared = batch.or(() -> scope);
         FlowSet held = compared.map(snapshot.own()::only).orElse(snapshot.own());
         RetainedFlows retained = step.datapath.quarantine().retained();
-        FlowSet desired = compared.map(pools -> Pipeline.flowSet(intent, pools))
-                .orElseGet(() -> retained.merge(Pipeline.flowSet(intent), held));
+        Optional<FlowSet> complete = compared.isPresent() ? Optional.empty() : Optional.of(allFlows(step, intent));
+        FlowSet desired = complete.map(all -> retained.merge(all, held))
+                .orElseGet(() -> Pipeline.flowSet(intent, compared.orElseThrow()));
         SortedMap<Integer, Group> groups = compared.map(pools -> SlotFunctions.groups(intent, pools::contains))
                 .orElseGet(() -> retained.mergeGroups(SlotFunctions.groups(intent), snapshot.groups()));
         FlowDelta delta = FlowDelta.between(held, desired)
@@ -66,7 +70,18 @@ record FlowDifference(
                 scope,
                 batch,
                 delta,
-                ReadBack.affectedPools(delta, replaceable).filter(pools -> scope.isPresent() || !pools.contains(0)));
+                ReadBack.affectedPools(delta, replaceable).filter(pools -> scope.isPresent() || !pools.contains(0)),
+                complete);
+    }
+
+    /** The verification of a change needs the same flows as the change itself. */
+    private static FlowSet allFlows(StepContext step, SwitchIntent intent) {
+        return step.datapath
+                .comparison()
+                .attempt()
+                .filter(sent -> sent.intent().equals(intent))
+                .flatMap(SwitchComparison.Attempt::flows)
+                .orElseGet(() -> Pipeline.flowSet(intent));
     }
 
     /** Returns true if the intent alone decides which flows the switch should hold. */

@@ -348,7 +348,8 @@ public final class FlowReconciler {
                     intent,
                     attempt.map(SwitchComparison.Attempt::count).orElse(0) + 1,
                     step.now.plus(CHANGE_RETRY),
-                    difference.affected());
+                    difference.affected(),
+                    difference.complete());
             step.datapath = step.datapath.changing(next, difference.scope());
             step.emit(new NodeEffect.ChangeSwitch(delta));
         }

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.install.state;
 
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
@@ -86,8 +87,14 @@ public record SwitchComparison(
      * @param count the number of consecutive attempts for this intent
      * @param retryAt the earliest retry if a dump shows that the change is missing
      * @param pools the affected pools; empty if any flow may be affected
+     * @param flows all flows of the intent, if they were built
      */
-    public record Attempt(SwitchIntent intent, int count, MonotonicTime retryAt, Optional<SortedSet<Integer>> pools) {}
+    public record Attempt(
+            SwitchIntent intent,
+            int count,
+            MonotonicTime retryAt,
+            Optional<SortedSet<Integer>> pools,
+            Optional<FlowSet> flows) {}
 
     static SwitchComparison none() {
         return new SwitchComparison(
