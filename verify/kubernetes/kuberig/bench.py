@@ -54,8 +54,7 @@ def await_served(services: list[Service]) -> None:
 
 
 def main(sizes: list[int]) -> None:
-    controller.stop()
-    controller.start(options=())
+    backlogs = []
     print("| Other Services | Policy | Address in status | First response | Slowest | CPU, lbkube | CPU, one node |")
     print("|---|---|---|---|---|---|---|")
     with ExitStack() as cleanup:
@@ -64,11 +63,16 @@ def main(sizes: list[int]) -> None:
         others: list[Service] = []
         measured = 0
         for size in sorted(sizes):
+            controller.stop()
+            new = size - len(others)
             while len(others) < size:
                 others.append(Service(f"other-{len(others)}", "web"))
                 cleanup.callback(others[-1].delete)
-            if others:
+            controller.start(options=())
+            start = time.monotonic()
+            if new:
                 await_served(others)
+                backlogs.append(f"{new:,} waiting Services were served after {time.monotonic() - start:.0f} s")
             for policy in "Cluster", "Local":
                 # The first round warms up.
                 samples = [measure(policy, measured + i) for i in range(ROUNDS + 1)][1:]
@@ -76,3 +80,4 @@ def main(sizes: list[int]) -> None:
                 median = Sample(*(statistics.median(column) for column in zip(*samples)))
                 print(f"| {size:,} | {policy} | {median.address:.2f} s | {median.response:.2f} s | {max(s.response for s in samples):.2f} s"
                       f" | {median.controller_cpu * 1000:.0f} ms | {median.node_cpu * 1000:.0f} ms |")
+        print(*backlogs, sep="\n")
