@@ -6,7 +6,6 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.PoolGeneration;
-import io.quorumlb.consensus.revision.Configuration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -31,23 +30,17 @@ public final class ConcurrentWrites {
         return state.featureLevel() >= TOLERATED_SINCE;
     }
 
-    /** Returns the objects as of a revision; empty if a generation cannot be built from that revision. */
-    static Optional<Model> modelAt(ClusterState state, long revision) {
-        if (revision == state.revision()) {
-            return Optional.of(state.model());
-        }
-        return tolerated(state)
-                ? Optional.ofNullable(state.revisions()
-                                .configurations(state.configuration(), revision)
-                                .get(revision))
-                        .map(Configuration::model)
+    /** Returns a model with the pool and its members as they were planned; empty if that revision cannot be used. */
+    static Optional<Model> plannedPool(ClusterState state, CommitGeneration commit) {
+        return commit.revision() == state.revision() || tolerated(state)
+                ? state.revisions().poolAt(state.configuration(), commit.poolId(), commit.revision())
                 : Optional.empty();
     }
 
     /**
      * Describes the write that the generation would undo, or returns empty if there is none.
      *
-     * @param planned the objects as of the generation's revision
+     * @param planned the pool and its members as of the generation's revision
      * @param pool the generation's pool in the current state
      */
     static Optional<String> conflict(ClusterState state, Model planned, Pool pool, CommitGeneration commit) {

@@ -36,7 +36,7 @@ final class GenerationCommits {
                     "generation %d of pool %d is out of sequence: the next is %d"
                             .formatted(commit.number(), commit.poolId(), current + 1));
         }
-        Optional<Model> planned = ConcurrentWrites.modelAt(state, commit.revision());
+        Optional<Model> planned = ConcurrentWrites.plannedPool(state, commit);
         Optional<String> conflict =
                 planned.flatMap(model -> ConcurrentWrites.conflict(state, model, pool.get(), commit));
         if (planned.isEmpty() || conflict.isPresent()) {

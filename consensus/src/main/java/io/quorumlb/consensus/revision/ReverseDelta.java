@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
@@ -13,6 +14,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The previous values of everything that a revision changed. Applying it to that revision's configuration gives the one
@@ -112,6 +114,16 @@ public record ReverseDelta(
                 timers.count() == 0
                         ? after.timers()
                         : new Timers(timers.before(IdMap.of(after.timers().members()))));
+    }
+
+    /** Returns true if the revision changed the pool, a member that it had, or a member that it has now. */
+    boolean touchesPool(int poolId, Model now) {
+        return pools.old().containsKey(poolId)
+                || pools.created().contains(poolId)
+                || members.old().values().stream().anyMatch(member -> member.poolId() == poolId)
+                || Stream.concat(members.old().keySet().stream(), members.created().stream())
+                        .flatMap(id -> now.members().find(id).stream())
+                        .anyMatch(member -> member.poolId() == poolId);
     }
 
     /** Returns the approximate size in bytes. */

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.revision;
 
+import io.quorumlb.consensus.model.Model;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -58,6 +59,21 @@ public record RevisionHistory(List<Revision> revisions, long bytes) {
     public Optional<Revision> revision(long number) {
         long at = revisions.isEmpty() ? -1 : number - revisions.getFirst().number();
         return at < 0 || at >= revisions.size() ? Optional.empty() : Optional.of(revisions.get((int) at));
+    }
+
+    /**
+     * Returns a model in which one pool and its members are as of a revision; other objects may be newer. Empty if the revision cannot be reconstructed.
+     */
+    public Optional<Model> poolAt(Configuration now, int poolId, long number) {
+        boolean unchanged = number <= now.revision();
+        for (long later = now.revision(); unchanged && later > number; later--) {
+            unchanged = revision(later)
+                    .filter(one -> !one.reverseDelta().touchesPool(poolId, now.model()))
+                    .isPresent();
+        }
+        return unchanged
+                ? Optional.of(now.model())
+                : Optional.ofNullable(configurations(now, number).get(number)).map(Configuration::model);
     }
 
     /**

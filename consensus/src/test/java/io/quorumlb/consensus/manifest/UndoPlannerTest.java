@@ -142,6 +142,15 @@ class UndoPlannerTest {
             seen.put(now.revision(), now.configuration());
         }
         assertEquals(seen, now.revisions().configurations(now.configuration(), 0));
+        for (int pool : now.model().pools().keySet()) {
+            for (Configuration earlier : seen.tailMap(now.revision() - 30).values()) {
+                var found = now.revisions()
+                        .poolAt(now.configuration(), pool, earlier.revision())
+                        .orElseThrow();
+                assertEquals(earlier.model().pools().find(pool), found.pools().find(pool));
+                assertEquals(earlier.model().membersOf(pool), found.membersOf(pool));
+            }
+        }
     }
 
     private long done(Command command) {

@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.revision;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.model.LoadBalancer;
@@ -56,6 +57,10 @@ class RevisionHistoryTest {
         assertEquals(3, history.revision(3).orElseThrow().number());
         assertEquals(2, history.configurations(now, 0).firstKey(), "the one before the oldest change is known");
         assertEquals(Optional.empty(), history.revision(now.revision() + 1));
+        int untouchedPool = 99;
+        assertSame(now.model(), history.poolAt(now, untouchedPool, 2).orElseThrow());
+        assertEquals(Optional.empty(), history.poolAt(now, untouchedPool, 1));
+        assertEquals(Optional.empty(), history.poolAt(now, untouchedPool, now.revision() + 1));
     }
 
     @Test
