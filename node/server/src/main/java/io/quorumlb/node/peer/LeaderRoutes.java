@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -98,6 +98,7 @@ public final class LeaderRoutes {
         private final long deadlineNanos;
         private final Leadership before = leadership.get();
         private final List<CompletableFuture<ProposeOutcome>> attempts = new ArrayList<>();
+        private final Semaphore completions = new Semaphore(0);
         private final Deque<NodeId> others = new ArrayDeque<>(links.peers());
         private Optional<NodeId> leader = Optional.empty();
         private Optional<NodeId> lastContacted = Optional.empty();
@@ -108,7 +109,7 @@ public final class LeaderRoutes {
         }
 
         ProposeOutcome run() throws InterruptedException {
-            attempts.add(log.propose(write.withStampMillis(System.currentTimeMillis())));
+            track(log.propose(write.withStampMillis(System.currentTimeMillis())));
             while (true) {
                 Optional<ProposeOutcome> known = firstCompleted(RouteSearch::isDefinite);
                 if (known.isPresent()) {
@@ -132,12 +133,17 @@ public final class LeaderRoutes {
                     return new ProposeOutcome.Unknown(leader.map("leader %s did not respond in time"::formatted)
                             .orElse("no quorum responded in time"));
                 }
-                await(Math.min(left, POLL_INTERVAL.toNanos()));
+                boolean _ = completions.tryAcquire(Math.min(left, POLL_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
             }
         }
 
+        private void track(CompletableFuture<ProposeOutcome> attempt) {
+            attempts.add(attempt);
+            var _ = attempt.whenComplete((_, _) -> completions.release());
+        }
+
         private void addAttempt(NodeId node, CompletableFuture<ProposeOutcome> response) {
-            attempts.add(response);
+            track(response);
             lastContacted = Optional.of(node);
         }
 
@@ -195,19 +201,6 @@ public final class LeaderRoutes {
                     .map(CompletableFuture::join)
                     .filter(filter)
                     .findFirst();
-        }
-
-        /** Waits until a pending attempt completes or the time has passed. */
-        private void await(long nanos) throws InterruptedException {
-            CompletableFuture<?>[] open =
-                    attempts.stream().filter(response -> !response.isDone()).toArray(CompletableFuture[]::new);
-            try {
-                var _ = CompletableFuture.anyOf(open).get(nanos, TimeUnit.NANOSECONDS);
-            } catch (TimeoutException _) {
-                // The caller checks the leadership again.
-            } catch (ExecutionException e) {
-                throw new IllegalStateException("a proposal must not fail exceptionally", e);
-            }
         }
     }
 }
