@@ -158,7 +158,7 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Takes a snapshot. If there is no space, the log keeps its entries and the snapshot is retried later. */
+    /** Takes a snapshot. If it is too early or there is no space, the log keeps its entries and Ratis calls again. */
     @Override
     public long takeSnapshot() {
         long now = System.nanoTime();
@@ -166,6 +166,9 @@ final class RatisStateMachine extends BaseStateMachine {
             return RaftLog.INVALID_LOG_INDEX;
         }
         TermIndex at = getLastAppliedTermIndex();
+        if (!snapshots.isWorthSaving(new SnapshotStore.Snapshot(at, state))) {
+            return RaftLog.INVALID_LOG_INDEX;
+        }
         try {
             snapshots.save(new SnapshotStore.Snapshot(at, state));
             // The purge that follows may delete the entry with the voters.

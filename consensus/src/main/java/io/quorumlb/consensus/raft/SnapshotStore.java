@@ -38,6 +38,9 @@ final class SnapshotStore {
      */
     private static final long TERM_OF_BACKUP = 1;
 
+    /** On average, snapshots write at most this many members for each entry of the log. */
+    private static final int MEMBERS_PER_ENTRY = 2;
+
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private final Path directory;
     private final String identity;
@@ -134,6 +137,17 @@ final class SnapshotStore {
                     "snapshot %s cannot be read: %s; start a version that supports it".formatted(file, e.getMessage()),
                     e);
         }
+    }
+
+    /**
+     * Returns true if enough entries have passed for a state of this size. No entry is applied while a snapshot is
+     * written, so a fixed interval would make the cost per write grow with the number of members.
+     */
+    boolean isWorthSaving(Snapshot snapshot) {
+        SingleFileSnapshotInfo newest = storage.getLatestSnapshot();
+        return newest == null
+                || (snapshot.at().getIndex() - newest.getIndex()) * MEMBERS_PER_ENTRY
+                        >= snapshot.state().model().members().size();
     }
 
     /** Writes a snapshot atomically; after a crash the previous one remains in effect. */

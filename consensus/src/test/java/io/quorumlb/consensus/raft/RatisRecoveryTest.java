@@ -8,9 +8,19 @@ import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.manifest.UndoPlan;
 import io.quorumlb.consensus.manifest.UndoPlanner;
+import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.maglev.MemberKey;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,7 +89,38 @@ class RatisRecoveryTest {
     }
 
     @Test
-    void aSlipBeforeARestartIsTakenBackAfterIt() throws Exception {
+    void aLargeStateIsSavedLessOften() throws Exception {
+        try (var cluster = new TestCluster(directory, TestCluster.SMALL).open()) {
+            var monitor =
+                    TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
+            cluster.commit(TestCluster.segment(1));
+            cluster.commit(new Command.CreatePool(TestObjects.pool(0, "web", HashAlgoVersion.V2, 1024, monitor)));
+            cluster.commit(new Command.Batch(IntStream.rangeClosed(1, 200)
+                    .<Command.Edit>mapToObj(port -> new Command.CreateMember(
+                            "web",
+                            "s1",
+                            new Member(
+                                    0, 0, 0, "m" + port, MemberKey.parse("10.0.1.2:" + port), 1, AdminState.ENABLED)))
+                    .toList()));
+            for (int i = 2; i <= 120; i++) {
+                cluster.commit(TestCluster.segment(i));
+            }
+            Path leader = cluster.leader().settings().directory();
+            cluster.stop();
+
+            try (var files = Files.walk(leader)) {
+                long[] indexes = files.map(file -> file.getFileName().toString())
+                        .filter(name -> name.matches("snapshot[.][0-9]+_[0-9]+"))
+                        .mapToLong(name -> Long.parseLong(name.substring(name.indexOf('_') + 1)))
+                        .sorted()
+                        .toArray();
+                assertTrue(indexes[1] - indexes[0] >= 100, Arrays.toString(indexes));
+            }
+        }
+    }
+
+    @Test
+    void aChangeBeforeARestartCanBeUndoneAfterIt() throws Exception {
         try (var cluster = new TestCluster(directory, TestCluster.SMALL).open()) {
             cluster.commit(new Command.SetFeatureLevel(1));
             for (int i = 1; i <= 100; i++) {
