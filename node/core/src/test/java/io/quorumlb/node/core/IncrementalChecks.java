@@ -35,6 +35,7 @@ public final class IncrementalChecks {
         for (Pool pool : state.cluster().model().pools().values()) {
             if (state.planning().pool(pool.id()).planned().isPresent()
                     && !state.proposals().containsKey(pool.id())
+                    && !state.planning().deferred().byId().containsKey(pool.id())
                     && !soon.contains(pool.id())) {
                 PoolView view = HealthHistory.view(state, pool, new Observations(state, now), now);
                 assertEquals(new Plan.Keep(), Planner.plan(state.cluster(), pool, view), pool.name());

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.node.core.report.state.InstallState;
@@ -79,6 +80,45 @@ class PlanningScopeTest {
         assertEquals(0, drainAndCountProposals("p2"));
         cluster.until(() -> !leader.said("generation proposed").isEmpty(), Duration.ofMillis(100));
         assertEquals(2, leader.said("generation proposed").size());
+    }
+
+    @Test
+    void aBulkChangeProceedsFourPoolsAtATime() {
+        cluster.forget();
+        drainInEveryPool();
+        cluster.until(() -> !leader.said("generation proposed").isEmpty(), Duration.ofMillis(200));
+        assertEquals(4, leader.said("generation proposed").size());
+
+        cluster.until(() -> leader.said("generation committed").size() == POOLS, Duration.ofSeconds(1));
+        assertTrue(leader.state().planning().deferred().isEmpty());
+    }
+
+    @Test
+    void aNewLeaderFinishesABulkChange() {
+        cluster.forget();
+        drainInEveryPool();
+        cluster.until(() -> !leader.state().planning().deferred().isEmpty(), Duration.ofMillis(200));
+        cluster.log.elect(ClusterFixture.N2);
+
+        cluster.until(() -> leader.said("generation committed").size() == POOLS, Duration.ofSeconds(10));
+        assertTrue(leader.state().planning().deferred().isEmpty());
+    }
+
+    @Test
+    void aMemberThatIsHeldDownPassesABulkChange() {
+        cluster.forget();
+        drainInEveryPool();
+        cluster.log.operator(new Command.HoldMember("p10", "m1", Health.DOWN, 60_000, "broken"));
+        cluster.until(() -> !leader.said("generation proposed").isEmpty(), Duration.ofMillis(200));
+
+        assertEquals(1, leader.said("generation proposed pool=p10 ").size());
+        assertEquals(0, leader.said("generation proposed pool=p9 ").size());
+    }
+
+    private void drainInEveryPool() {
+        for (int pool = 0; pool < POOLS; pool++) {
+            cluster.log.operator(Command.setMemberAdmin("p" + pool, "m0", AdminState.DRAINED));
+        }
     }
 
     private int drainAndCountProposals(String pool) {

@@ -89,9 +89,7 @@ public final class GenerationProposer {
 
     public static void tick(StepContext step) {
         PlanningScope.schedule(step, releaseFinishedProposals(step), step.now);
-        if (step.needsChecks()
-                || (step.now.reached(step.planning.pausedUntil())
-                        && step.planning.due().isDue(step.now))) {
+        if (step.needsChecks() || PlanningScope.hasDue(step)) {
             scan(step);
         }
     }
@@ -160,6 +158,9 @@ public final class GenerationProposer {
         }
         var planned = planned(step.state(), pool, observations, step.now);
         recordHolds(step, pool, Optional.of(planned), planned.plan().holds());
+        if (RoutineGenerations.defer(step, pool.id())) {
+            return;
+        }
         if (proposable(step, pool, planned) instanceof Plan.Commit commit && !isFirstAndEarly(step, commit)) {
             Command.CommitGeneration adjusted = duringStart(step, pool, commit.command());
             if (!ChangePreparation.isUrgent(step.log.cluster(), commit)

@@ -46,16 +46,24 @@ final class PlanningScope {
 
     private PlanningScope() {}
 
-    /** Removes and returns the pools that have been due for the longest time. */
+    /** Returns true if a pool is waiting for a scan. */
+    static boolean hasDue(StepContext step) {
+        return step.now.reached(step.planning.pausedUntil())
+                && (step.planning.due().isDue(step.now) || RoutineGenerations.hasNext(step));
+    }
+
+    /** Removes and returns the deferred pools whose turn has come, and then those that have been due for the longest time. */
     static List<Pool> takeDue(StepContext step) {
         Deadlines due = step.planning.due();
-        if (!step.now.reached(step.planning.pausedUntil())
-                || !due.isDue(step.now)
-                || step.proposals.size() >= PROPOSALS_MAX) {
+        if (!hasDue(step) || step.proposals.size() >= PROPOSALS_MAX) {
             return List.of();
         }
         Model model = step.log.cluster().model();
         List<Pool> pools = new ArrayList<>();
+        for (int id : RoutineGenerations.takeNext(step)) {
+            due = due.without(id);
+            model.pools().find(id).ifPresent(pools::add);
+        }
         int members = 0;
         while (members < MEMBERS_MAX && due.isDue(step.now)) {
             int id = due.first();

@@ -41,8 +41,8 @@ final class ScanTimes {
                         times.add(failure.at().plus(HealthHistory.window(pool).plusNanos(1))));
         WeightDamping.pauseEnd(pool, history).ifPresent(times::add);
         WeightDamping.graceEnd(pool, history).ifPresent(times::add);
-        // The end of a proposal makes its pool due.
-        if (!step.proposals.containsKey(pool.id())) {
+        // The end of a proposal makes its pool due, and the next deferred one.
+        if (!step.proposals.containsKey(pool.id()) && !RoutineGenerations.isDeferred(step, pool.id())) {
             history.planned().ifPresent(planned -> times.addPlan(pool, history, planned));
         }
         return times.next;

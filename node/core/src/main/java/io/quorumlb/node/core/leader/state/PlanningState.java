@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param members by ID
  * @param pools by ID
  * @param due the time of each pool's next scan
+ * @param deferred the time since which each pool has waited to propose a change of its configuration
  * @param pausedUntil the end of the pause after a scan that left due pools
  * @param batchUntil the time at which the writes of the current batch are planned
  * @param basis the inputs at the last check; empty before the first
@@ -22,6 +23,7 @@ public record PlanningState(
         IdMap<MemberHistory> members,
         IdMap<PoolHistory> pools,
         Deadlines due,
+        Deadlines deferred,
         MonotonicTime pausedUntil,
         MonotonicTime batchUntil,
         Optional<PlanningBasis> basis,
@@ -37,7 +39,14 @@ public record PlanningState(
 
     public static PlanningState initial(MonotonicTime now) {
         return new PlanningState(
-                IdMap.empty(), IdMap.empty(), Deadlines.NONE, now, now, Optional.empty(), Optional.empty());
+                IdMap.empty(),
+                IdMap.empty(),
+                Deadlines.NONE,
+                Deadlines.NONE,
+                now,
+                now,
+                Optional.empty(),
+                Optional.empty());
     }
 
     public MemberHistory member(int id, MonotonicTime now) {
