@@ -65,11 +65,16 @@ public final class WriteProposer {
                     ? ApiErrors.noLeader(noLeaderMessage())
                     : ApiErrors.writesQueued(WriteQueue.IN_FLIGHT_MAX);
         }
+        Outcome outcome;
         try {
-            return proposeWithRetries(write);
+            outcome = proposeWithRetries(write);
         } finally {
             queue.leave();
         }
+        if (outcome instanceof Outcome.Done done) {
+            reads.acknowledge(write.origin().request(), done.revision());
+        }
+        return outcome;
     }
 
     private Outcome proposeWithRetries(Command.Requested write) throws InterruptedException {
@@ -80,12 +85,8 @@ public final class WriteProposer {
         while (true) {
             Leadership before = watch.current().leadership();
             switch (routes.propose(write, end)) {
-                case ProposeOutcome.Committed(Outcome.Done done) -> {
-                    reads.acknowledge(write.origin().request(), done.revision());
-                    return done;
-                }
-                case ProposeOutcome.Committed(Outcome.Rejected rejection) -> {
-                    return rejection;
+                case ProposeOutcome.Committed(Outcome outcome) -> {
+                    return outcome;
                 }
                 case ProposeOutcome.TooNew tooNew
                 when tooNew.needed() <= watch.current().cluster().featureLevel() -> {

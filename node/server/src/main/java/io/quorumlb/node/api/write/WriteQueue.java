@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 final class WriteQueue {
 
     /** Enough for concurrent writes to share an fsync. */
-    static final int IN_FLIGHT_MAX = 32;
+    static final int IN_FLIGHT_MAX = 64;
 
     private static final Duration WAIT_MAX = Duration.ofSeconds(5);
 
