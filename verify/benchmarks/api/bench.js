@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // Measures the API under load: one large manifest, many writes with many watchers, long lists, and a change of one
 // member among ten thousand. Prints a table with the targets and exits with 1 if one is missed. Deletes its
-// objects at the end, also when it is interrupted.
+// objects at the end, also when it is interrupted, unless --keep is given.
 
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -26,9 +26,11 @@ const values = argumentsOf(
     rate: { type: 'string', default: '50' },
     seconds: { type: 'string', default: '60' },
     watchers: { type: 'string', default: '20' },
+    // Ends after the writes and keeps their pools, so that the next run starts with a settled cluster.
+    keep: { type: 'boolean', default: false },
   },
   '[--segment NAME --prefix NETWORK] [--host ADDRESS]... [--probe-port N] [--many-pools N] [--few-members N]' +
-    ' [--pools N] [--members N] [--flips N] [--rate N] [--seconds N] [--watchers N]',
+    ' [--pools N] [--members N] [--flips N] [--rate N] [--seconds N] [--watchers N] [--keep]',
 );
 const SETTLE_MILLIS = 600_000;
 const settings = numbers();
@@ -133,6 +135,7 @@ async function writes() {
   const what = `${count} writes, ${settings.rate}/s, ${settings.watchers} watchers`;
   figures.add(`${what}: failed`, errors.length, 'writes', 0);
   figures.add(`${what}: time for all`, took, 's', settings.seconds + 2);
+  figures.add(`${what}: committed`, latencies.length / took, 'writes/s');
   figures.add(`${what}: p50`, quantile(latencies, 0.5), 'ms');
   figures.add(`${what}: p99`, quantile(latencies, 0.99), 'ms');
   figures.add(`${what}: events missed by a watcher`, missed, 'events', 0);
@@ -261,6 +264,9 @@ async function measure(segments) {
   figures.add('until every member is eligible and verified by every node', await settled(), 's');
   await listing(settings.manyPools * settings.fewMembers);
   await writes();
+  if (values.keep) {
+    return;
+  }
   await removeAll(cluster, segments[0]?.name);
   const wide = await apply(cluster, siteOf(values, segments, settings.pools, settings.members));
   figures.add(`apply ${settings.pools} pools x ${settings.members} members`, wide, 'ms');
@@ -287,7 +293,9 @@ try {
   process.exitCode = 1;
 }
 try {
-  await removeAll(cluster, segments[0]?.name);
+  if (!values.keep) {
+    await removeAll(cluster, segments[0]?.name);
+  }
 } catch (failure) {
   console.error(`bench-api: cannot delete the objects whose names begin with ${PREFIX}: ${failure.message}`);
   process.exitCode = 1;
