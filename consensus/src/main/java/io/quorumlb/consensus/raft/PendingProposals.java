@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * may still commit the entry. Each proposal therefore records whether it reached the log.
  */
 final class PendingProposals {
+    static final ProposeOutcome TIMED_OUT = new ProposeOutcome.Unknown("no quorum responded in time");
+
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final Map<Long, AtomicBoolean> appended = new ConcurrentHashMap<>();
@@ -60,7 +62,7 @@ final class PendingProposals {
         }
         Throwable cause = reply == null ? unwrap(failure) : reply.getException();
         if (cause instanceof TimeoutException) {
-            return new ProposeOutcome.Unknown("no quorum responded in time");
+            return TIMED_OUT;
         }
         if (reached) {
             return new ProposeOutcome.Unknown("the leader lost leadership before the entry was committed");

@@ -55,6 +55,10 @@ import org.slf4j.LoggerFactory;
 public final class RatisLog implements ReplicatedLog {
     private static final Logger LOG = LoggerFactory.getLogger(RatisLog.class);
     private static final Duration PROPOSE_TIMEOUT = Duration.ofSeconds(3);
+
+    /** The time for which retries wait for a write's first entry instead of appending another. */
+    private static final Duration PENDING_TIMEOUT = Duration.ofSeconds(30);
+
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
     private static final int CHECKS_PER_ELECTION = 4;
     private static final int REPLAY_POLL_MILLIS = 5;
@@ -63,6 +67,7 @@ public final class RatisLog implements ReplicatedLog {
     private final EventStream events;
     private final LeadershipTracker leadership;
     private final PendingProposals submissions;
+    private final PendingWrites writes = new PendingWrites(this::append);
     private final RaftMembership membership;
     private final RatisStateMachine stateMachine;
     private final RaftPortAuthenticator authenticator;
@@ -222,14 +227,29 @@ public final class RatisLog implements ReplicatedLog {
         if (missing.isPresent()) {
             return CompletableFuture.completedFuture(new ProposeOutcome.TooNew(missing.getAsInt(), committed));
         }
+        Optional<NodeId> otherLeader = stateMachine
+                .info()
+                .filter(info -> info.isAlive() && info.isFollower())
+                .map(DivisionInfo::getLeaderId)
+                .map(PeerIds::node)
+                .filter(node -> !node.equals(settings.self()));
+        if (otherLeader.isPresent()) {
+            return CompletableFuture.completedFuture(new ProposeOutcome.NotLeader(otherLeader));
+        }
+        return writes.propose(command)
+                .completeOnTimeout(PendingProposals.TIMED_OUT, PROPOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .thenApplyAsync(outcome -> outcome, threads);
+    }
+
+    private CompletableFuture<ProposeOutcome> append(Command command) {
         long call = submissions.begin();
         // The planner has no clock, so the leader sets the time that all nodes record.
-        Command timed = committed > 0 ? command.proposedAt(System.currentTimeMillis()) : command;
+        Command timed = stateMachine.featureLevel() > 0 ? command.proposedAt(System.currentTimeMillis()) : command;
         Message entry =
                 Message.valueOf(ByteString.copyFrom(EntryCodec.toWire(timed).toByteArray()));
         return submit(call, entry, RaftClientRequest.writeRequestType())
-                .orTimeout(PROPOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .handleAsync((reply, failure) -> submissions.end(call, reply, failure), threads);
+                .orTimeout(PENDING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .handle((reply, failure) -> submissions.end(call, reply, failure));
     }
 
     @Override

@@ -134,7 +134,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    private static Origin origin(int number) {
+    static Origin origin(int number) {
         return new Origin(
                 new RequestId("write-" + number), "", 0, OptionalLong.empty(), OptionalLong.empty(), Optional.empty());
     }
