@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.machine;
 
 import io.quorumlb.consensus.model.RequestId;
-import java.util.ArrayList;
+import io.quorumlb.consensus.revision.SlidingList;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,7 +16,7 @@ public record AuditTrail(List<WriteRecord> records) {
     public static final int COUNT_MAX = 10_000;
 
     public AuditTrail {
-        records = List.copyOf(records);
+        records = SlidingList.copyOf(records);
     }
 
     /** Returns an empty trail. */
@@ -36,10 +36,8 @@ public record AuditTrail(List<WriteRecord> records) {
     }
 
     AuditTrail with(long millis, AuditInfo author, RequestId request, long revision) {
-        long sequence = last() + 1;
-        List<WriteRecord> next =
-                new ArrayList<>(records.subList(Math.max(0, records.size() + 1 - COUNT_MAX), records.size()));
-        next.add(new WriteRecord(sequence, millis, author, request, revision));
-        return new AuditTrail(next);
+        return new AuditTrail(SlidingList.copyOf(records)
+                .withoutFirst(Math.max(0, records.size() + 1 - COUNT_MAX))
+                .with(new WriteRecord(last() + 1, millis, author, request, revision)));
     }
 }

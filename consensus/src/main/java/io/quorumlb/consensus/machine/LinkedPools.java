@@ -7,6 +7,7 @@ import io.quorumlb.consensus.machine.Outcome.Cause;
 import io.quorumlb.consensus.machine.Outcome.Rejected;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.FollowedPool;
+import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -24,6 +25,9 @@ import java.util.TreeSet;
  * transaction, so individual edits need not handle the copies.
  */
 final class LinkedPools {
+    private static final IdFilter<Pool> LINKED =
+            new IdFilter<>(pool -> pool.follow().isPresent());
+
     private final ConfigTransaction transaction;
     private final Model edited;
     private final List<Pool> pools;
@@ -32,9 +36,7 @@ final class LinkedPools {
     LinkedPools(ConfigTransaction transaction) {
         this.transaction = transaction;
         this.edited = transaction.model();
-        this.pools = edited.pools().values().stream()
-                .filter(pool -> pool.follow().isPresent())
-                .toList();
+        this.pools = LINKED.values(edited.pools());
     }
 
     /** Records an edit of a linked pool's member. The edit is rejected unless the same write unlinks the pool. */

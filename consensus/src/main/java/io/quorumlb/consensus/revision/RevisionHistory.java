@@ -1,7 +1,6 @@
 package io.quorumlb.consensus.revision;
 
 import io.quorumlb.consensus.model.Model;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +24,7 @@ public record RevisionHistory(List<Revision> revisions, long bytes) {
     public static final long BYTES_MAX = 8 << 20;
 
     public RevisionHistory {
-        revisions = List.copyOf(revisions);
+        revisions = SlidingList.copyOf(revisions);
     }
 
     /** Returns an empty history. */
@@ -44,15 +43,14 @@ public record RevisionHistory(List<Revision> revisions, long bytes) {
 
     /** Appends a revision and evicts the oldest ones that no longer fit. */
     public RevisionHistory with(Revision next) {
-        List<Revision> all = new ArrayList<>(revisions);
-        all.add(next);
+        SlidingList<Revision> all = SlidingList.copyOf(revisions).with(next);
         long size = bytes + next.reverseDelta().bytes();
         int evicted = 0;
         while (evicted < all.size() && (size > BYTES_MAX || all.size() - evicted > COUNT_MAX)) {
             size -= all.get(evicted).reverseDelta().bytes();
             evicted++;
         }
-        return new RevisionHistory(all.subList(evicted, all.size()), size);
+        return new RevisionHistory(all.withoutFirst(evicted), size);
     }
 
     /** Returns a revision, or empty if it is not retained or does not exist. */
