@@ -13,8 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -32,8 +30,11 @@ public final class LeaderRoutes {
 
     private final ReplicatedLog log;
     private final PeerLinks links;
-    private final Supplier<Leadership> leadership;
+    private final SharedPoll<Reachability> reachability;
     private final LongSupplier nanoTime;
+
+    /** The facts whose change makes a waiting write try another route. */
+    private record Reachability(Leadership leadership, List<NodeId> silent) {}
 
     /**
      * Creates the routes of one node.
@@ -46,7 +47,11 @@ public final class LeaderRoutes {
     public LeaderRoutes(ReplicatedLog log, PeerLinks links, Supplier<Leadership> leadership, LongSupplier nanoTime) {
         this.log = log;
         this.links = links;
-        this.leadership = leadership;
+        this.reachability = new SharedPoll<>(
+                () -> new Reachability(
+                        leadership.get(),
+                        links.peers().stream().filter(links::isSilent).toList()),
+                POLL_INTERVAL);
         this.nanoTime = nanoTime;
     }
 
@@ -57,7 +62,9 @@ public final class LeaderRoutes {
      * @param deadlineNanos the deadline, on the clock given to the constructor
      */
     public ProposeOutcome propose(Command.Requested write, long deadlineNanos) throws InterruptedException {
-        return new RouteSearch(write, deadlineNanos).run();
+        try (var waiter = reachability.join()) {
+            return new RouteSearch(write, deadlineNanos, waiter).run();
+        }
     }
 
     /**
@@ -96,16 +103,18 @@ public final class LeaderRoutes {
     private final class RouteSearch {
         private final Command.Requested write;
         private final long deadlineNanos;
-        private final Leadership before = leadership.get();
+        private final Leadership before;
         private final List<CompletableFuture<ProposeOutcome>> attempts = new ArrayList<>();
-        private final Semaphore completions = new Semaphore(0);
+        private final SharedPoll<Reachability>.Waiter waiter;
         private final Deque<NodeId> others = new ArrayDeque<>(links.peers());
         private Optional<NodeId> leader = Optional.empty();
         private Optional<NodeId> lastContacted = Optional.empty();
 
-        RouteSearch(Command.Requested write, long deadlineNanos) {
+        RouteSearch(Command.Requested write, long deadlineNanos, SharedPoll<Reachability>.Waiter waiter) {
             this.write = write;
             this.deadlineNanos = deadlineNanos;
+            this.waiter = waiter;
+            this.before = waiter.value().leadership();
         }
 
         ProposeOutcome run() throws InterruptedException {
@@ -116,7 +125,9 @@ public final class LeaderRoutes {
                     return known.get();
                 }
                 if ((attempts.getLast().isDone()
-                                || lastContacted.filter(links::isSilent).isPresent())
+                                || lastContacted
+                                        .filter(waiter.value().silent()::contains)
+                                        .isPresent())
                         && tryNextRoute()) {
                     continue;
                 }
@@ -133,13 +144,13 @@ public final class LeaderRoutes {
                     return new ProposeOutcome.Unknown(leader.map("leader %s did not respond in time"::formatted)
                             .orElse("no quorum responded in time"));
                 }
-                boolean _ = completions.tryAcquire(Math.min(left, POLL_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
+                waiter.await(left);
             }
         }
 
         private void track(CompletableFuture<ProposeOutcome> attempt) {
             attempts.add(attempt);
-            var _ = attempt.whenComplete((_, _) -> completions.release());
+            var _ = attempt.whenComplete((_, _) -> waiter.wake());
         }
 
         private void addAttempt(NodeId node, CompletableFuture<ProposeOutcome> response) {
@@ -176,7 +187,7 @@ public final class LeaderRoutes {
          * start of the search counts: the replica may have named a newer leader than this node's state did.
          */
         private boolean leaderChanged() {
-            Leadership now = leadership.get();
+            Leadership now = waiter.value().leadership();
             return leader.isPresent()
                     && !now.equals(before)
                     && (now instanceof Leadership.Leading

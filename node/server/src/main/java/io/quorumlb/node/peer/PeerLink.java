@@ -110,7 +110,13 @@ final class PeerLink implements Runnable {
         PeerServiceGrpc.newStub(channel.get())
                 .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS)
                 .propose(request.setCaller(caller).build(), call);
-        return call.outcome();
+        return call.outcome().thenApply(outcome -> {
+            // On a busy link, the ping waits behind the proposals.
+            if (outcome instanceof ProposeOutcome.Committed) {
+                lastResponseNanos = nanoTime.getAsLong();
+            }
+            return outcome;
+        });
     }
 
     <R, T> CompletableFuture<T> ask(PeerRequest<R, T> request, Duration limit) {

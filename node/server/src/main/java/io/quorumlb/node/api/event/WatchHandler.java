@@ -22,6 +22,12 @@ public final class WatchHandler {
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(10);
     private static final Duration SLOW_MAX = Duration.ofSeconds(10);
 
+    /** Under a stream of commits a watcher wakes up this often, so that its responses share TLS records and system calls. */
+    private static final long BATCH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** The wake-ups without delay after a quiet period. */
+    private static final int BURST = 10;
+
     private final ChangeJournal journal;
     private final Duration slowMax;
     private final Semaphore permits = new Semaphore(WATCHERS_MAX);
@@ -63,6 +69,9 @@ public final class WatchHandler {
         /** Released when the transport is ready for more responses. */
         private final Semaphore ready = new Semaphore(0);
 
+        /** The earliest time of the next wake-up; lies in the past while the burst is not used up. */
+        private long nextBatchNanos = System.nanoTime() - BURST * BATCH_INTERVAL_NANOS;
+
         Watcher(WatchRequest request, ServerCallStreamObserver<WatchResponse> response) {
             this.request = request;
             this.response = response;
@@ -102,8 +111,15 @@ public final class WatchHandler {
                             .build());
                 }
                 lastIndex = page.index();
+                pace();
                 page = journal.after(lastIndex, HEARTBEAT_INTERVAL);
             }
+        }
+
+        private void pace() throws InterruptedException {
+            long now = System.nanoTime();
+            nextBatchNanos = now + Math.max(nextBatchNanos - now, -BURST * BATCH_INTERVAL_NANOS) + BATCH_INTERVAL_NANOS;
+            TimeUnit.NANOSECONDS.sleep(nextBatchNanos - now);
         }
 
         private void send(WatchResponse message) throws InterruptedException {

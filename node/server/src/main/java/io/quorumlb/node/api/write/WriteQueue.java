@@ -17,18 +17,35 @@ final class WriteQueue {
 
     private static final Duration WAIT_MAX = Duration.ofSeconds(5);
 
+    private static final Duration BATCH_WAIT_MAX = Duration.ofMillis(400);
+
+    private final WriteBatcher batcher = new WriteBatcher();
     private final Semaphore permits = new Semaphore(IN_FLIGHT_MAX, true);
 
-    /** Waits for the current call's turn, and leaves it half of its time for the write. Returns false on timeout. */
+    /** Waits for the current call's turn, and leaves it time for the write. Returns false on timeout. */
     boolean enter() throws InterruptedException {
-        long limit = Optional.ofNullable(Context.current().getDeadline())
-                .map(deadline -> Math.min(deadline.timeRemaining(TimeUnit.NANOSECONDS) / 2, WAIT_MAX.toNanos()))
-                .orElse(WAIT_MAX.toNanos());
-        return permits.tryAcquire(limit, TimeUnit.NANOSECONDS);
+        if (!permits.tryAcquire(withinHalfOfDeadline(WAIT_MAX).toNanos(), TimeUnit.NANOSECONDS)) {
+            return false;
+        }
+        try {
+            batcher.begin(withinHalfOfDeadline(BATCH_WAIT_MAX));
+            return true;
+        } catch (InterruptedException e) {
+            permits.release();
+            throw e;
+        }
+    }
+
+    private static Duration withinHalfOfDeadline(Duration limit) {
+        return Optional.ofNullable(Context.current().getDeadline())
+                .map(deadline ->
+                        Duration.ofNanos(Math.min(deadline.timeRemaining(TimeUnit.NANOSECONDS) / 2, limit.toNanos())))
+                .orElse(limit);
     }
 
     /** Ends a turn. */
     void leave() {
         permits.release();
+        batcher.end();
     }
 }
