@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,12 @@ public final class SlotFlows {
         return position(flow.key()) >= 0
                 && flow.lifetime().idleSeconds() == 0
                 && flow.lifetime().hardSeconds() == 0;
+    }
+
+    /** Returns the slot set of a key; empty if the key is not that of a slot. */
+    public static Optional<Integer> setOf(FlowKey key) {
+        long position = position(key);
+        return position < 0 ? Optional.empty() : Optional.of((int) (position >>> Integer.SIZE));
     }
 
     /** Returns a negative number if the key is not that of a slot. */

@@ -186,6 +186,7 @@ public final class OvsDatapath implements Datapath {
         }
         beforeInstall.run();
         lock();
+        boolean committed = false;
         boolean confirmed = false;
         try {
             OpenFlowConnection open = connect();
@@ -207,7 +208,10 @@ public final class OvsDatapath implements Datapath {
             }
             marks.beforeInstall(delta);
             ConntrackZoneControl.Change zones = zoneManager.begin(delta, this::control, open);
-            open.commit(delta, owner.value(), owner.mask());
+            for (FlowDelta bundle : Bundles.of(delta)) {
+                open.commit(bundle, owner.value(), owner.mask());
+                committed = true;
+            }
             awaitRevalidation(open);
             marks.afterInstall(delta);
             zoneManager.end(zones, open);
@@ -216,7 +220,7 @@ public final class OvsDatapath implements Datapath {
             }
             confirmed = true;
         } catch (OpenFlowException failed) {
-            throw failure("change", failed);
+            throw failure("change", committed ? failed.afterCommit() : failed);
         } finally {
             if (!confirmed && reader != null) {
                 reader.invalidate();

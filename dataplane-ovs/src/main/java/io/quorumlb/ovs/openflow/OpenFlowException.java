@@ -42,7 +42,7 @@ public final class OpenFlowException extends Exception {
     }
 
     /** Marks the failure as having occurred after the commit was sent. A rejection is returned unchanged. */
-    OpenFlowException afterCommit() {
+    public OpenFlowException afterCommit() {
         return kind == Kind.REFUSED ? this : new OpenFlowException(this);
     }
 

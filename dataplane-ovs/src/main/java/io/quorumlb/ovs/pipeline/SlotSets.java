@@ -5,6 +5,7 @@ import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
@@ -193,12 +194,14 @@ public final class SlotSets {
         return pool.slotHandover().isPresent() ? pool.slotHandover().get().previousOwner(slot) : SlotTable.NO_OWNER;
     }
 
+    /** Returns the key of the flow that drops packets of unowned slots. It exists for as long as its slot set. */
+    public static FlowKey failCloseKey(int set) {
+        return new FlowKey(SlotFlows.TABLE, 50, Match.of().with(Field.REG0, set));
+    }
+
     private static void addFailClose(ServedPool pool, int set, FlowList flows) {
-        flows.add(
-                PipelineTable.SLOTS,
-                50,
-                Match.of().with(Field.REG0, set),
-                Cookie.of(Cookie.Kind.FAIL_CLOSE, pool.id(), 0));
+        FlowKey key = failCloseKey(set);
+        flows.add(PipelineTable.SLOTS, key.priority(), key.match(), Cookie.of(Cookie.Kind.FAIL_CLOSE, pool.id(), 0));
     }
 
     /** @param always whether the released flows track all slots of the pool */
