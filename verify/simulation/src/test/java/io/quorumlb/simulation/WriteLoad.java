@@ -6,7 +6,10 @@ import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.maglev.MemberKey;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -25,6 +28,7 @@ final class WriteLoad {
     private static final Duration PERIOD = Duration.ofMillis(20);
     private static final Duration POLL = Duration.ofMillis(50);
     private static final String OTHER_POOL = "other";
+    private static final int POOLS = 12;
     private static final int VICTIM = 1;
 
     /** The object that the writes change. */
@@ -38,7 +42,9 @@ final class WriteLoad {
         /** Members of that pool are created and deleted. */
         MEMBERS,
         /** Overrides of that pool's guards, each of which rejects a generation in flight. */
-        OVERRIDES
+        OVERRIDES,
+        /** The weights of so many other pools that their generations are queued. */
+        MANY_POOLS
     }
 
     private final World world;
@@ -57,6 +63,9 @@ final class WriteLoad {
     void run() {
         Pool web = world.checks.canon.latest().model().pool(SimTopology.POOL).orElseThrow();
         operators.write(leader(), new Command.CreatePool(web.withId(0).withName(OTHER_POOL)), _ -> {});
+        if (target == Target.MANY_POOLS) {
+            createPools(web);
+        }
         var slow = Collections.nCopies(
                 DELAY_PARTS, new SimNetwork.Trouble((_, _) -> true, 0, LOG_DELAY_MAX.dividedBy(DELAY_PARTS), 0));
         slow.forEach(world.logLinks::add);
@@ -84,6 +93,26 @@ final class WriteLoad {
                 node -> node.ovs.owners().getOrDefault(web.id(), List.of()).contains(victim));
         running = false;
         slow.forEach(world.logLinks::remove);
+    }
+
+    private void createPools(Pool template) {
+        Model model = world.checks.canon.latest().model();
+        Member original =
+                model.member(template.id(), SimTopology.hostName(VICTIM + 1)).orElseThrow();
+        String segment =
+                model.segments().find(original.segmentId()).orElseThrow().name();
+        for (int i = 0; i < POOLS; i++) {
+            String pool = OTHER_POOL + i;
+            var key = new MemberKey(original.key().address(), 20_000 + i);
+            operators.write(
+                    leader(),
+                    new Command.Batch(List.of(
+                            new Command.CreatePool(template.withId(0).withName(pool)),
+                            new Command.CreateMember(
+                                    pool, segment, original.withIds(0, 0, 0).withKey(key)))),
+                    _ -> {});
+        }
+        world.run(ConvergenceBound.underLoad(world.settings));
     }
 
     private void await(Duration bound, String otherwise, Predicate<SimNode> done) {
@@ -120,6 +149,7 @@ final class WriteLoad {
         String neighbour = SimTopology.hostName(VICTIM + 1);
         return switch (target) {
             case OTHER_POOL -> Command.setMinEligible(OTHER_POOL, 1 + (int) writes);
+            case MANY_POOLS -> Command.setMemberWeight(OTHER_POOL + writes % POOLS, neighbour, 1 + (int) (writes % 5));
             case WEIGHTS -> Command.setMemberWeight(SimTopology.POOL, neighbour, 1 + (int) (writes % 3));
             case DRAINS ->
                 Command.setMemberAdmin(SimTopology.POOL, neighbour, even ? AdminState.ENABLED : AdminState.DRAINED);
