@@ -3,6 +3,8 @@ package io.quorumlb.node.probe;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
@@ -28,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Probes of OpenSSL and Redis servers that require a client certificate. */
+/** Probes of OpenSSL, Netty and Redis servers that require a client certificate. */
 @Tag("slow")
 class ClientCertificateProbeTest {
     private final Path directory;
@@ -83,6 +85,18 @@ class ClientCertificateProbeTest {
             assertEquals("up", probe(https("probe"), member.port()));
             assertEquals("down", probe(https("foreign"), member.port()));
             assertEquals("down", probe(https(""), member.port()));
+        }
+    }
+
+    @Test
+    void grpcPassesOnlyWithATrustedCertificate() throws Exception {
+        var tls = SslContextBuilder.forServer(server.toKeyManagerFactory())
+                .trustManager(ca.getCertificate())
+                .clientAuth(ClientAuth.REQUIRE);
+        try (var member = Http2Server.tls(tls, Http2Server.Alpn.ALERT)) {
+            assertEquals("up", probe(new MonitorCheck.Grpc("", as("probe")), member.port()));
+            assertEquals("down", probe(new MonitorCheck.Grpc("", as("foreign")), member.port()));
+            assertEquals("down", probe(new MonitorCheck.Grpc("", as("")), member.port()));
         }
     }
 

@@ -93,8 +93,11 @@ final class Http2Server implements AutoCloseable {
     }
 
     static Http2Server tls(X509Bundle certificate, Alpn alpn) throws Exception {
-        SslContext context = SslContextBuilder.forServer(certificate.toKeyManagerFactory())
-                .applicationProtocolConfig(new ApplicationProtocolConfig(
+        return tls(SslContextBuilder.forServer(certificate.toKeyManagerFactory()), alpn);
+    }
+
+    static Http2Server tls(SslContextBuilder builder, Alpn alpn) throws Exception {
+        SslContext context = builder.applicationProtocolConfig(new ApplicationProtocolConfig(
                         ApplicationProtocolConfig.Protocol.ALPN,
                         alpn == Alpn.ALERT ? SelectorFailureBehavior.FATAL_ALERT : SelectorFailureBehavior.NO_ADVERTISE,
                         SelectedListenerFailureBehavior.ACCEPT,
@@ -157,8 +160,9 @@ final class Http2Server implements AutoCloseable {
                     : "%s %s %s %s".formatted(request.method(), request.authority(), path, request.get("x-probe"));
             return List.of(
                     new DefaultHttp2HeadersFrame(new DefaultHttp2Headers().status("103")),
-                    new DefaultHttp2HeadersFrame(
-                            new DefaultHttp2Headers().status(path.equals("/busy") ? "503" : "200")),
+                    new DefaultHttp2HeadersFrame(new DefaultHttp2Headers()
+                            .status(path.equals("/busy") ? "503" : "200")
+                            .add("x-weight", "3")),
                     new DefaultHttp2DataFrame(Unpooled.copiedBuffer(body, StandardCharsets.US_ASCII), true));
         }
 

@@ -108,6 +108,18 @@ class HttpCompatibilityTest {
     }
 
     @Test
+    void weightHeaderIsReadOverHttp2() throws Exception {
+        var check = new MonitorCheck.Http(
+                new HttpProbeRequest(HttpMethod.GET, "/", HttpHeaders.NONE),
+                new ExpectedHttpResponse(StatusCodes.SUCCESS, "", "X-Weight"),
+                Optional.empty());
+        try (var server = Http2Server.plain(Http2Server.Behavior.NORMAL)) {
+            assertEquals(
+                    3, LocalProbes.probe(check, server.port()).reportedWeight().orElseThrow());
+        }
+    }
+
+    @Test
     void refusedGrpcCallIsRetriedOnce() throws Exception {
         try (var server = Http2Server.plain(Http2Server.Behavior.ALWAYS_REFUSES)) {
             assertFalse(LocalProbes.probe(GRPC, server.port()).success());
