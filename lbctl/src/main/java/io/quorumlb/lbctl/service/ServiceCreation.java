@@ -7,6 +7,7 @@ import io.quorumlb.lbctl.output.ListenerText;
 import io.quorumlb.lbctl.output.NameList;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.session.ConflictRetry;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.ApplyRequest;

@@ -4,6 +4,7 @@ import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.NameList;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.session.ConflictRetry;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.ApplyResponse;

@@ -105,7 +105,7 @@ public final class Session {
 
     /**
      * Reads objects, writes a change derived from them, prints the changed fields and reports any guard that holds
-     * them.
+     * them. Reads again if another write comes in between.
      *
      * @param write builds the write from the read response
      */
@@ -113,7 +113,7 @@ public final class Session {
             Function<ControlServiceBlockingStub, R> read,
             Function<R, Function<ControlServiceBlockingStub, ApplyResponse>> write) {
         try (ClusterClient client = connect(requestBudget())) {
-            ApplyResponse response = client.write(write.apply(client.read(read)));
+            ApplyResponse response = ConflictRetry.run(() -> client.write(write.apply(client.read(read))));
             output().print(response, ApplyView.DONE);
             guards.check(client, ApplyView.affectedPools(response.getChangesList()), response.getRevision());
             return ExitCode.SUCCESS;

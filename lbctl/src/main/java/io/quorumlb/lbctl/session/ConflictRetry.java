@@ -1,11 +1,11 @@
-package io.quorumlb.lbctl.service;
+package io.quorumlb.lbctl.session;
 
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Rejection;
 import java.util.function.Supplier;
 
-/** Repeats a read-check-write sequence whose expected revision another client's write has outdated. */
-final class ConflictRetry {
+/** Repeats a read-check-write sequence whose expected revision another write has outdated. */
+public final class ConflictRetry {
     private static final int ATTEMPTS_MAX = 10;
 
     private ConflictRetry() {}
@@ -15,7 +15,7 @@ final class ConflictRetry {
      *
      * @throws CommandFailure the last conflict, or any other failure
      */
-    static <R> R run(Supplier<R> attempt) {
+    public static <R> R run(Supplier<R> attempt) {
         for (int attempts = 1; ; attempts++) {
             try {
                 return attempt.get();
