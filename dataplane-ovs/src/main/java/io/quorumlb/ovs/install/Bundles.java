@@ -17,7 +17,7 @@ import java.util.stream.Gatherers;
  * all nodes commit at the same time, so a long commit ends their BFD sessions.
  */
 final class Bundles {
-    /** The switch deletes this many flows in about 30 ms. */
+    /** Keeps each commit well below a BFD timeout. */
     static final int CLEANUP_FLOWS_MAX = 4_096;
 
     private Bundles() {}
