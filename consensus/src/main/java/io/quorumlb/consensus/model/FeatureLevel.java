@@ -6,7 +6,7 @@ package io.quorumlb.consensus.model;
  */
 public final class FeatureLevel {
     /** Incremented with the first new log field or value of a release. */
-    private static final int KNOWN = 2;
+    private static final int KNOWN = 3;
 
     private FeatureLevel() {}
 
