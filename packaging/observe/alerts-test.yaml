@@ -121,6 +121,22 @@ tests:
               summary: The connection table of a is nearly full. Run lbctl doctor.
               runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbconnectiontablefull
 
+  - name: a kernel limit alerts before it is reached
+    external_url: http://prometheus.example.com:9090
+    interval: 15s
+    input_series:
+      - {series: 'quorumlb_kernel_limit_usage_ratio{job="quorumlb",instance="a",limit="ipv4_neighbours"}', values: "0.85+0x20"}
+      - {series: 'quorumlb_kernel_limit_usage_ratio{job="quorumlb",instance="a",limit="open_files"}', values: "0.5+0x20"}
+    alert_rule_test:
+      - {eval_time: 45s, alertname: QuorumlbKernelLimit}
+      - eval_time: 3m
+        alertname: QuorumlbKernelLimit
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlb, instance: a, limit: ipv4_neighbours}
+            exp_annotations:
+              summary: The kernel limit ipv4_neighbours of a is nearly reached. Run lbctl doctor.
+              runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbkernellimit
+
   - name: a probe that keeps throwing raises both of its alerts
     external_url: http://prometheus.example.com:9090
     interval: 15s

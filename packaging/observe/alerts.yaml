@@ -93,6 +93,14 @@ groups:
           summary: The connection table of {{ $labels.instance }} is nearly full. Run lbctl doctor.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbconnectiontablefull'
 
+      - alert: QuorumlbKernelLimit
+        expr: quorumlb_kernel_limit_usage_ratio >= 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The kernel limit {{ $labels.limit }} of {{ $labels.instance }} is nearly reached. Run lbctl doctor.
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbkernellimit'
+
       - alert: QuorumlbEffectFails
         expr: sum by (job, instance) (increase(quorumlb_events_total{code="effect-failed"}[10m])) > 0
         for: 1m

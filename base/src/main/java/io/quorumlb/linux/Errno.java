@@ -9,12 +9,14 @@ final class Errno {
     static final int ENOENT = 2;
     static final int EINTR = 4;
     static final int EAGAIN = 11;
+    static final int ENOMEM = 12;
     static final int EACCES = 13;
     static final int EBUSY = 16;
     static final int EEXIST = 17;
     static final int ENODEV = 19;
     static final int EPROTO = 71;
     static final int EOPNOTSUPP = 95;
+    static final int EADDRINUSE = 98;
     static final int EADDRNOTAVAIL = 99;
     static final int ENOBUFS = 105;
 
@@ -27,7 +29,7 @@ final class Errno {
             case EINTR -> "EINTR, interrupted";
             case 6 -> "ENXIO, the interface is gone";
             case EAGAIN -> "EAGAIN, timed out";
-            case 12 -> "ENOMEM, out of memory";
+            case ENOMEM -> "ENOMEM, out of memory";
             case EACCES -> "EACCES, permission denied";
             case EBUSY -> "EBUSY, busy";
             case EEXIST -> "EEXIST, already exists";

@@ -19,9 +19,9 @@ public final class InterfaceAddresses {
     static final int IFA_FLAGS = 8;
     static final int IFA_RT_PRIORITY = 9;
     static final int IFA_F_NODAD = 0x02;
+    static final int IFADDRMSG_BYTES = 8;
 
     private static final int RTM_GETADDR = 22;
-    private static final int IFADDRMSG_BYTES = 8;
     private static final int IFA_LOCAL = 2;
     private static final int MULTICAST = 0xff;
 

@@ -43,6 +43,11 @@ public final class LinuxException extends Exception {
         return errno == Errno.EPERM || errno == Errno.EACCES;
     }
 
+    /** Returns true if the kernel lacks memory or would exceed a memory limit (ENOMEM). */
+    public boolean outOfMemory() {
+        return errno == Errno.ENOMEM;
+    }
+
     /** Returns the reason, never null. */
     @Override
     public String getMessage() {

@@ -2,6 +2,7 @@ package io.quorumlb.linux;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
 
@@ -21,6 +22,8 @@ public final class PacketSocket implements Pollable, AutoCloseable {
     private static final int SOCKADDR_LL_BYTES = 20;
     private static final int SOL_SOCKET = 1;
     private static final int SO_ATTACH_FILTER = 26;
+    private static final int SO_RCVBUFFORCE = 33;
+    private static final int BUFFER_BYTES = 2 << 20;
     private static final int FILTER_BYTES = 8;
     private static final int FPROG_BYTES = 16;
     private static final int FRAME_BYTES_MAX = 2048;
@@ -78,6 +81,7 @@ public final class PacketSocket implements Pollable, AutoCloseable {
             if (filter.isPresent()) {
                 Libc.setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, filter.get());
             }
+            enlargeBuffer(socket, arena);
             MemorySegment address = arena.allocate(SOCKADDR_LL_BYTES, 4);
             address.set(JAVA_SHORT_UNALIGNED, 0, (short) AF_PACKET);
             address.set(JAVA_SHORT_UNALIGNED, 2, Short.reverseBytes((short) kind.etherType));
@@ -87,6 +91,15 @@ public final class PacketSocket implements Pollable, AutoCloseable {
         } catch (LinuxException failed) {
             Libc.close(socket);
             throw failed;
+        }
+    }
+
+    /** The default buffer holds about 250 frames, but a burst of neighbour requests brings 500 replies. */
+    private static void enlargeBuffer(int socket, Arena arena) {
+        try {
+            Libc.setsockopt(socket, SOL_SOCKET, SO_RCVBUFFORCE, arena.allocateFrom(JAVA_INT, BUFFER_BYTES));
+        } catch (LinuxException _) {
+            // Without CAP_NET_ADMIN the default stays, and a request whose reply is lost is repeated.
         }
     }
 

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -78,11 +77,7 @@ public final class ReceiveBuffers {
      * @param root normally {@link ConntrackSysctl#ROOT}
      */
     public static boolean ownsDefault(Path root) {
-        try {
-            return Files.getPosixFilePermissions(Sysctls.file(root, SYSCTL)).contains(PosixFilePermission.OWNER_WRITE);
-        } catch (IOException _) {
-            return false;
-        }
+        return Sysctls.isOwned(root, SYSCTL);
     }
 
     /** Returns true if the default size is below {@link #BYTES_MIN} and this process may change it. */

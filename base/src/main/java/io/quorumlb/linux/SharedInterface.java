@@ -40,8 +40,9 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
     /**
      * The filters as read from the kernel.
      *
-     * @param addresses the addresses whose frames reach the switch; none while there is a problem
-     * @param exact false if further filters or multicast groups of ours exist, or a group is missing
+     * @param addresses the addresses whose frames reach the switch, which for IPv6 requires the solicited-node
+     *     group too; none while there is a problem
+     * @param exact false if further filters or multicast groups of ours exist
      * @param problem the reason why the filters do not connect the interface with the switch; empty if they do
      */
     public record Redirects(SortedSet<IpAddress> addresses, boolean exact, String problem) {
@@ -149,8 +150,10 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         }
         SortedSet<IpAddress> addresses = addresses(found);
         addresses.removeIf(address -> !present.containsAll(rules.of(address)));
+        Set<IpAddress> joined = MulticastGroups.joined(name);
+        addresses.removeIf(address -> address instanceof Ipv6Address ipv6 && !joined.contains(group(ipv6)));
         boolean exact = found.size() == desired(rules, addresses).size()
-                && MulticastGroups.hasExactlyOwn(name, groups(addresses));
+                && !MulticastGroups.hasOtherOwn(name, groups(addresses));
         return new Redirects(addresses, exact, "");
     }
 
@@ -316,10 +319,14 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
     private static SortedSet<Ipv6Address> groups(SortedSet<IpAddress> addresses) {
         SortedSet<Ipv6Address> groups = new TreeSet<>();
         for (IpAddress address : addresses) {
-            if (address instanceof Ipv6Address(long _, long low)) {
-                groups.add(new Ipv6Address(0xff02L << 48, 0x1_ff00_0000L | (low & 0xff_ffff)));
+            if (address instanceof Ipv6Address ipv6) {
+                groups.add(group(ipv6));
             }
         }
         return groups;
+    }
+
+    private static Ipv6Address group(Ipv6Address address) {
+        return new Ipv6Address(0xff02L << 48, 0x1_ff00_0000L | (address.low() & 0xff_ffff));
     }
 }

@@ -5,6 +5,7 @@ import io.quorumlb.node.config.ConfigurationException;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.ConfigurationTemplate;
 import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.ovs.flow.DatapathType;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -34,6 +35,7 @@ final class ConfigurationWizard {
     private static final Pattern NO_NODE = Pattern.compile("(?m)^node:[ \\t]*$");
 
     private final HostFacts host;
+    private final HostControl control;
     private final PrintStream out;
     private final Optional<BufferedReader> terminal;
 
@@ -43,6 +45,7 @@ final class ConfigurationWizard {
 
     ConfigurationWizard(Environment environment, HostFacts host) {
         this.host = host;
+        this.control = environment.control();
         this.out = environment.out();
         this.terminal = environment.terminal();
     }
@@ -102,6 +105,9 @@ final class ConfigurationWizard {
         write(pending.file(), pending.text());
         NodeConfiguration configuration = pending.configuration();
         out.printf("%s: node %s of cluster %s%n", pending.file(), configuration.self(), configuration.clusterId());
+        if (configuration.dataplane().datapathType() == DatapathType.SYSTEM) {
+            out.println(control.capacity().describe());
+        }
     }
 
     /** Returns true if the file exists and is not the package's unedited example, which has no node ID. */

@@ -3,6 +3,7 @@ package io.quorumlb.node.cli;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.node.limits.ConntrackCapacity;
 import io.quorumlb.node.setup.SharedLink;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -31,6 +32,9 @@ interface HostControl {
 
     /** Returns the reason why an interface cannot be a shared link, with the remedy; empty if it can. */
     Optional<String> obstacle(SharedLink link) throws IOException;
+
+    /** Returns the capacity that this host has on the kernel datapath. */
+    ConntrackCapacity capacity();
 
     /** Connects to a port of another node and closes the connection again. */
     Port connect(IpAddress address, int port);

@@ -4,6 +4,7 @@ import io.quorumlb.linux.LinuxException;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.node.limits.ConntrackCapacity;
 import io.quorumlb.node.setup.NetworkSetup;
 import io.quorumlb.node.setup.SharedLink;
 import io.quorumlb.node.setup.Systemctl;
@@ -41,6 +42,11 @@ final class SystemHost implements HostControl {
         } catch (LinuxException e) {
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    @Override
+    public ConntrackCapacity capacity() {
+        return ConntrackCapacity.read();
     }
 
     @Override

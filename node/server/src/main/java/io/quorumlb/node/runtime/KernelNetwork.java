@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -53,9 +54,12 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
 
     private final SortedSet<String> interfaces;
     private final SharedLinkFilters filters;
+    private final Runnable onGroupRejected;
     private final ConntrackHeadroom headroom = new ConntrackHeadroom();
     /** The permanent neighbour entries that this process wrote on shared interfaces. */
     private final Set<NeighbourKey> permanent = ConcurrentHashMap.newKeySet();
+
+    private final Map<String, Set<Ipv6Address>> requestedGroups = new ConcurrentHashMap<>();
 
     private final AtomicReference<String> lastReadError = new AtomicReference<>("");
     private final AtomicReference<String> lastWriteError = new AtomicReference<>("");
@@ -67,15 +71,17 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
      *
      * @param interfaces the node's interface names; the interfaces need not exist yet
      * @param shared the links among them that the host keeps
+     * @param onGroupRejected called when the kernel has no memory for another multicast group
      */
-    KernelNetwork(Collection<String> interfaces, List<SharedLink> shared) {
-        this.filters = new SharedLinkFilters(shared);
+    KernelNetwork(Collection<String> interfaces, List<SharedLink> shared, Runnable onGroupRejected) {
+        this.onGroupRejected = onGroupRejected;
+        this.filters = new SharedLinkFilters(shared, this::onJoinError);
         this.interfaces = Collections.unmodifiableSortedSet(new TreeSet<>(interfaces));
     }
 
     /** Creates a reader for internal ports only. */
     KernelNetwork(Collection<String> interfaces) {
-        this(interfaces, List.of());
+        this(interfaces, List.of(), () -> {});
     }
 
     /** Returns the kernel's current state; empty if it cannot be read. Each distinct error is logged once. */
@@ -177,7 +183,7 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
         filters.redirect(desired);
     }
 
-    private static Optional<InterfaceAddress> address(NetworkInterface link) throws SocketException {
+    private Optional<InterfaceAddress> address(NetworkInterface link) throws SocketException, LinuxException {
         byte[] mac = link.getHardwareAddress();
         if (mac == null || mac.length != MAC_BYTES) {
             return Optional.empty();
@@ -189,8 +195,19 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
                 .map(KernelNetwork::address)
                 .collect(Collectors.toCollection(TreeSet::new));
         return addresses.stream().anyMatch(IpAddress::routable)
-                ? Optional.of(new InterfaceAddress(addresses, macAddress, groups(link)))
+                ? Optional.of(new InterfaceAddress(addresses, macAddress, memberships(link)))
                 : Optional.empty();
+    }
+
+    /** An interface that was down has lost the addresses of its groups, but is still a member. */
+    private SortedSet<Ipv6Address> memberships(NetworkInterface link) throws LinuxException {
+        SortedSet<Ipv6Address> groups = groups(link);
+        Set<Ipv6Address> requested = requestedGroups.getOrDefault(link.getName(), Set.of());
+        if (!groups.containsAll(requested)) {
+            Set<IpAddress> joined = MulticastGroups.joined(link.getName());
+            requested.stream().filter(joined::contains).forEach(groups::add);
+        }
+        return groups;
     }
 
     /** Returns the interface's solicited-node multicast groups. Other groups belong to other programs. */
@@ -208,21 +225,34 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
     void join(NodeEffect.JoinGroups desired) {
         String name = desired.interfaceName();
         String problem = "";
+        requestedGroups.put(name, desired.groups());
         try {
             SortedSet<Ipv6Address> present =
                     link(name).map(KernelNetwork::groups).orElseGet(TreeSet::new);
+            // Leaving first makes room for the new groups.
+            for (Ipv6Address group : present) {
+                if (!desired.groups().contains(group)) {
+                    MulticastGroups.leave(name, group);
+                }
+            }
             for (Ipv6Address group : desired.groups()) {
-                if (!present.remove(group)) {
+                if (!present.contains(group)) {
                     MulticastGroups.join(name, group);
                 }
             }
-            for (Ipv6Address group : present) {
-                MulticastGroups.leave(name, group);
-            }
-        } catch (IOException | LinuxException e) {
+        } catch (IOException e) {
             problem = name + ": " + e.getMessage();
+        } catch (LinuxException e) {
+            problem = name + ": " + e.getMessage();
+            onJoinError(e);
         }
         logIfChanged(lastJoinError, "joining multicast groups works again", "cannot join multicast groups", problem);
+    }
+
+    private void onJoinError(LinuxException error) {
+        if (error.outOfMemory()) {
+            onGroupRejected.run();
+        }
     }
 
     private static IpAddress address(InetAddress address) {

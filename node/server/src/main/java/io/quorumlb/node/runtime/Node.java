@@ -35,12 +35,15 @@ import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.doctor.ConnectionTableFindings;
 import io.quorumlb.node.doctor.Doctor;
+import io.quorumlb.node.doctor.KernelLimitFindings;
 import io.quorumlb.node.doctor.MembershipFindings;
+import io.quorumlb.node.limits.KernelLimits;
 import io.quorumlb.node.peer.FormerNodes;
 import io.quorumlb.node.peer.PeerAccess;
 import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.TableReceiver;
 import io.quorumlb.node.probe.DatapathProbe;
+import io.quorumlb.node.probe.NeighbourOverflow;
 import io.quorumlb.node.probe.Prober;
 import io.quorumlb.node.setup.NetworkReconciler;
 import io.quorumlb.node.shell.EffectPerformer;
@@ -158,7 +161,9 @@ public final class Node {
                 new OvsBridge(configuration.ovs().rundir(), configuration.ovs().bridge());
         RaftSettings raft =
                 configuration.raft(bootstrap).withStart(logDirectory.start()).withDisk(logDirectory.id());
-        try (var reconciler = NetworkReconciler.start(
+        try (var limits = KernelLimits.start(
+                        configuration.dataplane().datapathType(), () -> LimitDemands.of(controller.state()));
+                var reconciler = NetworkReconciler.start(
                         configuration.network(),
                         configuration.dataplane().conntrackZones(),
                         () -> RequiredTimeouts.of(controller.state().cluster()),
@@ -216,6 +221,7 @@ public final class Node {
                     peers,
                     new PacketTracer(bridge),
                     doctor,
+                    limits,
                     () -> sweep.extend(datapath.trackedConnections()));
         } catch (RaftStartException e) {
             throw new RaftLogFailedException(e.fault(), String.valueOf(e.getMessage()));
@@ -235,6 +241,7 @@ public final class Node {
             PeerAccess peers,
             PacketTracer tracer,
             Doctor doctor,
+            KernelLimits limits,
             Supplier<TrackedConnections> tracked)
             throws IOException, InterruptedException {
 
@@ -247,23 +254,29 @@ public final class Node {
                     : Map.of();
         });
         Supplier<Examination> examiner = () -> ConnectionTableFindings.extend(
-                MembershipFindings.extend(doctor.examine(), controller.state(), log.members(), controller.now()),
+                MembershipFindings.extend(
+                        KernelLimitFindings.extend(doctor.examine(), limits.statuses()),
+                        controller.state(),
+                        log.members(),
+                        controller.now()),
                 tracked.get().fullest());
-        var kernel = new KernelNetwork(interfaces, configuration.sharedLinks());
+        var kernel = new KernelNetwork(interfaces, configuration.sharedLinks(), limits::onGroupRejected);
         var fenced = new FencedLog(log, controller::state);
         Controller.Endpoints endpoints =
                 controller.endpoints(fenced, links, access, datapath.connections(), tracer::trace, examiner, _ -> true);
         ServerServiceDefinition control = access.guarded(endpoints.control());
-        try (var meters = controller.meters(
-                        configuration.data(),
-                        new Controller.AdapterCounters(
-                                datapath::rejections, datapath::errorsForwarded, tracked, log::figures));
+        try (var meters = controller
+                        .meters(
+                                configuration.data(),
+                                new Controller.AdapterCounters(
+                                        datapath::rejections, datapath::errorsForwarded, tracked, log::figures))
+                        .withKernelLimits(limits::statuses);
                 var neighbours = NeighbourResolver.start(
                         interfaces,
                         updates -> controller.deliver(new NodeEvent.NeighbourUpdates(updates)),
                         kernel::logWatchState);
-                var performer =
-                        controller.performer(ports(fenced, links, peers, datapath, meters, kernel, neighbours));
+                var performer = controller.performer(
+                        ports(fenced, links, peers, datapath, meters, kernel, limits, neighbours));
                 var api = ApiServer.start(
                         new ApiServer.Addresses(
                                 InetAddress.ofLiteral(configuration.address().toString()),
@@ -382,12 +395,19 @@ public final class Node {
             Datapath datapath,
             NodeMeters meters,
             KernelNetwork kernel,
+            KernelLimits limits,
             NeighbourResolver neighbours) {
         Optional<BirdExports> exports =
                 configuration.announce().map(bird -> new BirdExports(bird.birdSocket(), bird.vips()));
+        var prober = new Prober(configuration.probeCertificates());
+        var peerProber = new DatapathProbe(Node::hasNeighbour);
+        var overflow = new NeighbourOverflow(KernelLimits::neighbourTable);
         return new EffectPerformer.Ports(
-                meters.instrument(new Prober(configuration.probeCertificates())::probe),
-                new DatapathProbe(Node::hasNeighbour)::probe,
+                meters.instrument(target -> {
+                    limits.awaitRoomFor(controller.state().neighbours().byKey().size());
+                    return overflow.probeMember(target, prober::probe);
+                }),
+                request -> overflow.probePeer(request, peerProber::probe),
                 gossip -> links.send(gossip.to(), gossip.message()),
                 log,
                 datapath,
@@ -398,8 +418,14 @@ public final class Node {
                 },
                 neighbours::sendRequests,
                 kernel::updateNeighbour,
-                kernel::join,
-                kernel::redirect,
+                groups -> {
+                    limits.reconcile();
+                    kernel.join(groups);
+                },
+                addresses -> {
+                    limits.reconcile();
+                    kernel.redirect(addresses);
+                },
                 configuration
                         .announce()
                         .<Announcer>map(bird ->

@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** Reads and changes the tc filters of the node's shared links. Thread-safe. */
 final class SharedLinkFilters {
@@ -25,11 +26,18 @@ final class SharedLinkFilters {
     private record LastRead(SharedInterface.Redirects found, List<Object> summary, int reuses) {}
 
     private final List<SharedInterface> devices;
+    private final Consumer<LinuxException> onError;
     private final Map<String, LastRead> lastReads = new HashMap<>();
     /** The error of the last change, by interface name. */
     private final Map<String, String> errors = new HashMap<>();
 
-    SharedLinkFilters(List<SharedLink> links) {
+    /**
+     * Creates the filters.
+     *
+     * @param onError receives the error of each change that fails
+     */
+    SharedLinkFilters(List<SharedLink> links, Consumer<LinuxException> onError) {
+        this.onError = onError;
         this.devices = links.stream().map(SharedLink::device).toList();
     }
 
@@ -83,6 +91,7 @@ final class SharedLinkFilters {
                 } catch (LinuxException e) {
                     // The read-back already names a missing interface.
                     errors.put(device.name(), e.noInterface() ? "" : e.getMessage());
+                    onError.accept(e);
                 }
             }
         }

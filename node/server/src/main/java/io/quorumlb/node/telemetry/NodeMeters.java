@@ -17,6 +17,7 @@ import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.node.limits.LimitStatus;
 import io.quorumlb.ovs.pipeline.TrackedConnections;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +41,7 @@ public final class NodeMeters implements AutoCloseable {
     private final StatusMeters statusMeters;
     private final SharedLinkMeters sharedLinkMeters = new SharedLinkMeters(registry);
     private final ConnectionTableMeters connectionTableMeters = new ConnectionTableMeters(registry);
+    private final KernelLimitMeters kernelLimitMeters = new KernelLimitMeters(registry);
     private final WebhookMeters webhookMeters = new WebhookMeters(registry);
     private final NodeCounters counters;
     private final Timer successfulProbes;
@@ -48,6 +50,7 @@ public final class NodeMeters implements AutoCloseable {
     private final Timer steps;
     private Supplier<Webhooks> webhooks = () -> Webhooks.NONE;
     private Supplier<List<SharedLinkCheck.Status>> sharedLinks = List::of;
+    private Supplier<List<LimitStatus>> kernelLimits = List::of;
 
     /**
      * Registers the meters.
@@ -106,6 +109,12 @@ public final class NodeMeters implements AutoCloseable {
         return this;
     }
 
+    /** Adds the metrics of the host's kernel limits. */
+    public synchronized NodeMeters withKernelLimits(Supplier<List<LimitStatus>> limits) {
+        kernelLimits = limits;
+        return this;
+    }
+
     /** Records the duration of one step of the event loop. */
     public void recordStep(Duration time) {
         steps.record(time);
@@ -134,6 +143,7 @@ public final class NodeMeters implements AutoCloseable {
         webhookMeters.update(webhooks.get());
         counterMeters.refresh();
         sharedLinkMeters.update(sharedLinks.get());
+        kernelLimitMeters.update(kernelLimits.get());
         Optional<TrafficView> traffic = counters.traffic().get();
         traffic.ifPresent(trafficMeters::update);
         TrackedConnections tracked = counters.tracked().get();

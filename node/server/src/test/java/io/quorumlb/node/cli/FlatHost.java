@@ -18,6 +18,7 @@ import io.quorumlb.node.http.JoinOfferHandler;
 import io.quorumlb.node.http.LocalEndpoint;
 import io.quorumlb.node.json.HostNames;
 import io.quorumlb.node.json.JsonGateway;
+import io.quorumlb.node.limits.ConntrackCapacity;
 import io.quorumlb.node.setup.SharedLink;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ClusterNode;
@@ -153,6 +154,11 @@ final class FlatHost implements HostControl, AutoCloseable {
     @Override
     public Optional<String> obstacle(SharedLink link) {
         return obstacle;
+    }
+
+    @Override
+    public ConntrackCapacity capacity() {
+        return new ConntrackCapacity(1 << 20, 120);
     }
 
     @Override

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.SAME_THREAD)
 class SharedLinkFiltersTest {
     private final SharedLink link = new SharedLink("lan", "eth0");
-    private final SharedLinkFilters filters = new SharedLinkFilters(List.of(link));
+    private final SharedLinkFilters filters = new SharedLinkFilters(List.of(link), _ -> {});
 
     @AutoClose
     private final Namespace host = new Namespace("filters");

@@ -19,6 +19,8 @@ import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.report.PoolHealth;
 import io.quorumlb.node.core.report.PoolMembers;
 import io.quorumlb.node.core.report.state.InstallState;
+import io.quorumlb.node.limits.KernelLimit;
+import io.quorumlb.node.limits.LimitStatus;
 import io.quorumlb.testing.GeneratedFile;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -96,7 +99,11 @@ class MetricsReferenceTest {
                     () -> Webhooks.NONE.put(WebhookQueue.empty(TestWebhooks.webhook("ops"), 1)));
             node.peersRefused.put("cluster id", 1L);
             var link = new SharedLinkCheck.Status("eth0", 4, 0, new TreeSet<>(), "");
-            return node.meters.withSharedLinks(() -> List.of(link)).scrape();
+            var limit = new LimitStatus(KernelLimit.OPEN_FILES, 1024, OptionalLong.of(100), 0);
+            return node.meters
+                    .withKernelLimits(() -> List.of(limit))
+                    .withSharedLinks(() -> List.of(link))
+                    .scrape();
         }
     }
 

@@ -298,6 +298,7 @@ final class PackageTable {
         shell(
                         "node.doctor",
                         "node.announce",
+                        "node.limits",
                         "node.setup",
                         "node.core",
                         "consensus.log",
@@ -333,10 +334,12 @@ final class PackageTable {
         shell("node.webui", "node.http");
         shell("node.json", "node.connection", "node.http").with(PROTOBUF, "com.google.rpc", GRPC, JACKSON, SLF4J);
         shell("node.announce", "node.core", "maglev", "net");
+        shell("node.limits", "ovs.flow", "linux", "net").with(SLF4J);
         shell("node.setup", "ovs.flow", "ovs.install", "linux", "ovs.ovsdb", "ovs.unixctl", "net")
                 .with(SLF4J);
         shell(
                         "node.telemetry",
+                        "node.limits",
                         "consensus.webhook",
                         "node.core",
                         "consensus.log",

@@ -232,7 +232,7 @@ public enum FindingCode {
             "cannot-ask",
             Severity.ERROR,
             "A local error keeps the node from probing members or other nodes: too many open files, no"
-                    + " address, no route, its own firewall, 2,000 probes in flight, or an internal error in the"
+                    + " address, no route, a full neighbour table, its own firewall, 2,000 probes in flight, or an internal error in the"
                     + " named probe (a bug; report it). The node then has no vote on their health.",
             "Fix the local error in the message: check the open-file limit (LimitNOFILE, ulimit -n),"
                     + " memory, addresses, routes and the host firewall. Meanwhile the other nodes decide member"
@@ -342,6 +342,13 @@ public enum FindingCode {
                     + " no entry can break.",
             "On the kernel datapath, raise net.netfilter.nf_conntrack_max. Otherwise shorten the pools' idle timeouts or"
                     + " limit the listeners' connection rates; see [capacity](../configuration/conntrack.md#capacity)."),
+    KERNEL_LIMIT(
+            "kernel-limit",
+            Severity.WARNING,
+            "A [kernel limit](capacity.md#kernel-limits), such as the size of the neighbour table, is at least 80 % used,"
+                    + " and the node cannot raise it.",
+            "Raise the limit in the message, and make a sysctl permanent in /etc/sysctl.d. For a node in a container,"
+                    + " do that on the container's host."),
     SOURCE_PORTS_EXHAUSTED(
             "source-ports-exhausted",
             Severity.WARNING,

@@ -1,0 +1,48 @@
+package io.quorumlb.node.limits;
+
+import java.util.Locale;
+
+/**
+ * The connections that the kernel's conntrack table holds once the node has sized it. Every node holds the connections
+ * of the whole cluster, so the node with the smallest table sets the cluster's capacity.
+ *
+ * @param entries the limit of the table
+ * @param closedSeconds the time for which a closed TCP connection keeps its entries
+ */
+public record ConntrackCapacity(long entries, long closedSeconds) {
+    private static final long ENTRIES_PER_CONNECTION = 3;
+    private static final long SOURCE_PORTS = 64_512;
+    private static final long LINUX_TIME_WAIT_SECONDS = 120;
+
+    /** Returns this host's capacity, also before the node has started or the module is loaded. */
+    public static ConntrackCapacity read() {
+        return read(ProcFiles.SYSTEM);
+    }
+
+    static ConntrackCapacity read(ProcFiles proc) {
+        String setting = KernelLimit.CONNTRACK_ENTRIES.setting();
+        long current = proc.sysctl(setting).orElse(0);
+        return new ConntrackCapacity(
+                current > 0 && proc.isReadOnly(setting)
+                        ? current
+                        : Math.max(current, LimitSizes.conntrackEntries(proc.memoryBytes())),
+                Math.max(
+                        1,
+                        proc.sysctl("net.netfilter.nf_conntrack_tcp_timeout_time_wait")
+                                .orElse(LINUX_TIME_WAIT_SECONDS)));
+    }
+
+    /** Describes the capacity with source NAT, which takes the most entries, in two lines. */
+    public String describe() {
+        long connections = entries / ENTRIES_PER_CONNECTION;
+        return String.format(
+                Locale.ROOT,
+                "Capacity with source NAT: %,d connections, counting closed ones for %d s (nf_conntrack_max is %d)%n"
+                        + "  that is at most %,d new TCP connections per second, and %,d per member and source address",
+                connections,
+                closedSeconds,
+                entries,
+                connections / closedSeconds,
+                Math.min(connections, SOURCE_PORTS) / closedSeconds);
+    }
+}
