@@ -15,6 +15,8 @@ import io.quorumlb.proto.v1.ExplainMemberResponse;
 import io.quorumlb.proto.v1.ExportResponse;
 import io.quorumlb.proto.v1.ListServicesResponse;
 import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.MissingProof;
+import io.quorumlb.proto.v1.ObjectKind;
 import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
@@ -217,6 +219,27 @@ class ApplyCommandsTest {
         CommandResult ran =
                 CommandResult.at(node, "apply --wait installed -f " + file).endsWith(ExitCode.SUCCESS);
         assertTrue(ran.out().contains("2 changes, revision 7\nPROVEN: pool web, generation 5\n"), ran.out());
+    }
+
+    @Test
+    void waitCoversAChangeOfOnlyAListener() {
+        var change = response().getChanges(1).toBuilder()
+                .setKind(ObjectKind.OBJECT_KIND_LISTENER)
+                .setName("web-http");
+        ApplyResponse applied =
+                NOTHING.toBuilder().setRevision(7).addChanges(change).build();
+        var behind = WaitForGenerationResponse.newBuilder()
+                .addProvenBy("n1")
+                .addMissing(MissingProof.newBuilder().setNode("n2").setReachable(true));
+        node.answers("Apply", applied).answers("WaitForGeneration", behind.build());
+        CommandResult ran = CommandResult.at(node, "apply --wait installed --timeout 2s -f " + file)
+                .endsWith(ExitCode.FAILURE);
+        assertTrue(ran.out().contains("NOT PROVEN: revision 7\n"), ran.out());
+
+        node.reset().answers("Apply", applied).fails("WaitForGeneration", Status.INVALID_ARGUMENT);
+        CommandResult.at(node, "apply --wait installed -f " + file)
+                .endsWith(ExitCode.SUCCESS)
+                .says("the node's release verifies only member changes");
     }
 
     @Test

@@ -77,6 +77,7 @@ public final class Undo implements SessionCommand {
                 session.writeAndVerifyAll(
                         stub -> stub.undo(request),
                         response -> ApplyView.affectedPools(response.getChangesList()),
+                        UndoResponse::getChangesList,
                         response -> level == WaitLevel.SERVING ? restoredMembers(response) : List.of(),
                         UndoResponse::getRevision,
                         this::showResult);

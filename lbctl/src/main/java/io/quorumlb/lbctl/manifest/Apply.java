@@ -125,6 +125,7 @@ public final class Apply implements SessionCommand {
                 session.writeAndVerifyAll(
                         stub -> stub.apply(request),
                         response -> ApplyView.affectedPools(response.getChangesList()),
+                        ApplyResponse::getChangesList,
                         response -> requested == WaitLevel.SERVING
                                 ? membersToAwait(response, request.getSite())
                                 : List.of(),

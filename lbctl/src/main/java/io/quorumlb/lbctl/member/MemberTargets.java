@@ -123,6 +123,7 @@ final class MemberTargets {
                     return response;
                 },
                 MemberTargets::pools,
+                _ -> List.of(),
                 _ -> level == WaitLevel.SERVING ? selected : List.of(),
                 ChangeMembersResponse::getRevision,
                 ApplyView.DONE.converting());

@@ -5,7 +5,7 @@ import io.quorumlb.proto.v1.WaitForGenerationRequest;
 /**
  * The generation or revision of a pool that every node must have installed and verified.
  *
- * @param pool the pool name
+ * @param pool the pool name; empty for a revision with all pools that it affects
  * @param generation the minimum generation; 0 selects by revision
  * @param revision the configuration revision that the generation must reflect; if both are 0, the current generation
  */
@@ -27,6 +27,9 @@ public record InstallTarget(String pool, long generation, long revision) {
 
     /** Returns a noun phrase for messages. */
     String describe() {
+        if (pool.isEmpty()) {
+            return "revision " + revision;
+        }
         if (generation > 0) {
             return "generation %d of pool %s".formatted(generation, pool);
         }

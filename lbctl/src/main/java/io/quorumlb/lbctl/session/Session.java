@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl.session;
 
 import com.google.protobuf.Message;
+import io.grpc.Status;
 import io.quorumlb.lbctl.context.ConnectionSettings;
 import io.quorumlb.lbctl.context.ContextFile;
 import io.quorumlb.lbctl.context.Contexts;
@@ -21,6 +22,8 @@ import io.quorumlb.lbctl.run.Progress;
 import io.quorumlb.lbctl.run.TimeBudget;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
+import io.quorumlb.proto.v1.ObjectChange;
+import io.quorumlb.proto.v1.ObjectKind;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -273,12 +276,14 @@ public final class Session {
      * state of each node.
      *
      * @param pools returns the pools whose generations must reflect the write
+     * @param changes returns the changed objects; unless all are members, the whole revision is awaited too
      * @param members returns the members that must also be serving
      * @param revision returns the revision of the write
      */
     public <R extends Message> ExitCode writeAndVerifyAll(
             Function<ControlServiceBlockingStub, R> call,
             Function<R, SortedSet<String>> pools,
+            Function<R, List<ObjectChange>> changes,
             Function<R, List<MemberPath>> members,
             Function<R, Long> revision,
             View<? super R> view) {
@@ -293,7 +298,36 @@ public final class Session {
                         awaitInstalled(client, budget, InstallTarget.ofRevision(pool, revision.apply(response)));
                 worst = ended.status() > worst.status() ? ended : worst;
             }
+            boolean covered = !pools.apply(response).isEmpty()
+                    && changes.apply(response).stream()
+                            .allMatch(change -> change.getKind() == ObjectKind.OBJECT_KIND_MEMBER);
+            if (worst == ExitCode.SUCCESS && !covered && revision.apply(response) > 0) {
+                worst = awaitRevision(client, budget, revision.apply(response));
+            }
             return worst == ExitCode.SUCCESS ? servingWait(client, budget).await(members.apply(response)) : worst;
+        }
+    }
+
+    /** Waits until the nodes have verified everything that a revision changed, and prints their state if they have not. */
+    private ExitCode awaitRevision(ClusterClient client, TimeBudget budget, long revision) {
+        InstallTarget target = InstallTarget.ofRevision("", revision);
+        try {
+            var response = new InstallWait(client, budget, console).await(target);
+            if (response.getProven()) {
+                console.printMessage(
+                        "revision %d is verified on %s".formatted(revision, String.join(", ", response.getProvenByList())));
+            } else {
+                output().print(response, new VerificationView(target));
+            }
+            return VerificationView.exitCode(response);
+        } catch (CommandFailure e) {
+            // Earlier releases require a pool.
+            if (e.rejection().filter(details -> details.code() == Status.Code.INVALID_ARGUMENT).isEmpty()) {
+                throw e;
+            }
+            console.printMessage("warning: the node's release verifies only member changes, not all of revision %d"
+                    .formatted(revision));
+            return ExitCode.SUCCESS;
         }
     }
 
@@ -322,7 +356,7 @@ public final class Session {
                                     new Cell("NOT PROVEN", Cell.Tone.BAD),
                                     Cell.of(": pool %s, a guard blocks the change".formatted(target.pool()))));
         } else {
-            output().print(proof, new VerificationView(target.pool()));
+            output().print(proof, new VerificationView(target));
         }
         return VerificationView.exitCode(proof);
     }

@@ -12,15 +12,18 @@ import java.util.stream.Collectors;
 /**
  * Shows which nodes have verified a generation, and why the others have not.
  *
- * @param pool the pool name
+ * @param target what was awaited
  */
-record VerificationView(String pool) implements View<WaitForGenerationResponse> {
+record VerificationView(InstallTarget target) implements View<WaitForGenerationResponse> {
     @Override
     public void show(WaitForGenerationResponse response, Page page) {
         Cell verdict =
                 response.getProven() ? new Cell("PROVEN", Cell.Tone.GOOD) : new Cell("NOT PROVEN", Cell.Tone.BAD);
         String generation = response.getGeneration() == 0 ? "unknown" : Long.toString(response.getGeneration());
-        page.line(verdict, new Cell(": pool %s, generation %s".formatted(pool, generation), Cell.Tone.PLAIN));
+        String subject = target.pool().isEmpty()
+                ? target.describe()
+                : "pool %s, generation %s".formatted(target.pool(), generation);
+        page.line(verdict, new Cell(": " + subject, Cell.Tone.PLAIN));
         Table table = new Table("NODE", "PROOF", "DETAIL");
         response.getProvenByList()
                 .forEach(node -> table.row(Cell.of(node), new Cell("proven", Cell.Tone.GOOD), Cell.of("")));

@@ -187,6 +187,11 @@ final class BugInjector {
         };
     }
 
+    /** Returns the revision that a wait compares with the nodes' reports. */
+    long awaited(long revision) {
+        return planted == PlantedBug.WAITS_FOR_GENERATION_ONLY ? 1 : revision;
+    }
+
     /** Returns the feature level that a node says it knows. */
     int said(int known) {
         return planted == PlantedBug.OLD_VERSIONS_PASS_FOR_NEW ? FeatureLevel.known() : known;

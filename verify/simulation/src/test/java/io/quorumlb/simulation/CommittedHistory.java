@@ -32,6 +32,7 @@ final class CommittedHistory {
     record Committed(PoolGeneration generation, List<Integer> owners, int featureLevel) {}
 
     private final SortedMap<Long, ClusterState> states = new TreeMap<>();
+    private final SortedMap<Long, ClusterState> byRevision = new TreeMap<>();
     private final SortedMap<Long, Command> makers = new TreeMap<>();
     private final SortedMap<Long, List<Command>> done = new TreeMap<>();
     private final SortedMap<String, Outcome.Done> requests = new TreeMap<>();
@@ -54,6 +55,7 @@ final class CommittedHistory {
                             .formatted(node, index, state.revision(), known.revision()));
         }
         state.history().forEach((pool, history) -> generations(node, pool, history, state.featureLevel()));
+        byRevision.putIfAbsent(state.revision(), state);
         boolean first = index > lastIndex;
         if (first) {
             lastIndex = index;
@@ -236,6 +238,11 @@ final class CommittedHistory {
     /** Returns the state at an index that a node has applied. */
     ClusterState at(long index) {
         return states.getOrDefault(index, ClusterState.empty());
+    }
+
+    /** Returns the first committed state of each revision from the given one on. */
+    List<ClusterState> since(long revision) {
+        return List.copyOf(byRevision.tailMap(revision).values());
     }
 
     long lastIndex() {

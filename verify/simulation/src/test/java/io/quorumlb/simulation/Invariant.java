@@ -14,6 +14,8 @@ enum Invariant {
     ONLY_COMMITTED_IS_INSTALLED,
     /** A node reports a generation as verified only if the last flow dump showed exactly that generation. */
     VERIFIED_BY_READ_BACK,
+    /** A revision is reported as verified, and a wait for it succeeds, only if the switch holds it or a later one. */
+    VERIFIED_REVISION_IS_INSTALLED,
     /** No slot leads to a member that no committed generation made eligible. */
     ONLY_ELIGIBLE_MEMBERS,
     /** Nothing is committed without a connected majority. */

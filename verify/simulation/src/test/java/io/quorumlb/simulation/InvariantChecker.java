@@ -36,6 +36,7 @@ final class InvariantChecker {
     final ProbeOracle book;
     final SwitchChecks switches;
     final VipChecks vips;
+    private final RevisionChecks revisions;
     private final GatewayChecks gateways;
     private final VerdictChecks verdicts;
     private final RetentionChecks retention;
@@ -51,6 +52,7 @@ final class InvariantChecker {
         this.world = world;
         this.book = new ProbeOracle(world.settings.monitor());
         this.switches = new SwitchChecks(world, canon);
+        this.revisions = new RevisionChecks(world, canon);
         this.vips = new VipChecks(world);
         this.gateways = new GatewayChecks(canon);
         this.verdicts = new VerdictChecks(world, book);
@@ -249,5 +251,14 @@ final class InvariantChecker {
         if (mayClaim) {
             switches.claims(node);
         }
+        if (mayClaim || events.stream().anyMatch(InvariantChecker::changesReport)) {
+            revisions.stepped(node);
+        }
+    }
+
+    private static boolean changesReport(NodeEvent event) {
+        return event instanceof NodeEvent.NetworkRead
+                || (event instanceof NodeEvent.GossipReceived(var _, var message)
+                        && !message.deltas().isEmpty());
     }
 }

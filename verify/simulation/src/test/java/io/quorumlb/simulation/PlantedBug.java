@@ -6,6 +6,8 @@ enum PlantedBug {
     NOTHING,
     /** The switch is not read back: the node is told that it holds the flows that were sent. */
     TRUSTS_MEMORY,
+    /** A wait compares only the pool's generation, not the verified revision. */
+    WAITS_FOR_GENERATION_ONLY,
     /** A relayed record's age restarts at the relay. */
     FORGETS_AGE_WHEN_RELAYING,
     /** A stale record is republished under new sequence numbers. */

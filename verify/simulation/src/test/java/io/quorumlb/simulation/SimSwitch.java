@@ -70,6 +70,7 @@ final class SimSwitch {
     private SortedMap<Integer, List<Integer>> owners = new TreeMap<>();
     private SortedMap<Integer, List<Integer>> ownersRead = new TreeMap<>();
     private long troubleAt;
+    private long damagedAt = Long.MIN_VALUE;
     private long failedAt;
     private long startedAt;
     private long resumedAt;
@@ -312,6 +313,15 @@ final class SimSwitch {
         return altered;
     }
 
+    /** Returns true if flows were lost or altered within the time, or since the controller last read them all. */
+    boolean wasDamagedWithin(Duration time) {
+        return touched || stops > 0 || world.now() < damagedAt + time.toNanos();
+    }
+
+    List<Integer> meterRates(Flow flow) {
+        return model.meters(flow.key()).stream().map(Meter::rate).toList();
+    }
+
     /** Returns the rates of the meters on a packet's path. */
     List<Integer> meterRates(Verdict verdict) {
         return verdict.path().stream()
@@ -399,6 +409,7 @@ final class SimSwitch {
         trouble();
         stops--;
         startedAt = world.now();
+        damagedAt = world.now();
         resumedAt = world.now();
         touched = true;
         if (stops == 0) {
@@ -457,6 +468,7 @@ final class SimSwitch {
     void alter(int count) {
         trouble();
         altered = true;
+        damagedAt = world.now();
         touched = true;
         List<Flow> own = model.flows().stream()
                 .filter(flow -> (flow.cookie() & Cookie.OWNER_MASK) == Cookie.OWNER)

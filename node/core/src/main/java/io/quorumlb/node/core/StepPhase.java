@@ -13,6 +13,7 @@ import io.quorumlb.node.core.health.ServiceReadiness;
 import io.quorumlb.node.core.install.FlowReconciler;
 import io.quorumlb.node.core.install.HandoverWatch;
 import io.quorumlb.node.core.install.HashFingerprint;
+import io.quorumlb.node.core.install.RevisionVerifier;
 import io.quorumlb.node.core.install.TableCompleteness;
 import io.quorumlb.node.core.leader.ConnectionTagChoice;
 import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
@@ -99,6 +100,7 @@ enum StepPhase {
             new Task("hash fingerprint", HashFingerprint::tick),
             new Task("connection table", TableCompleteness::tick),
             new Task("flow installation", FlowReconciler::tick),
+            new Task("revision verification", RevisionVerifier::tick),
             new Task("handover watch", HandoverWatch::tick),
             new Task("prepared changes", GenerationProposer::afterInstall)),
 

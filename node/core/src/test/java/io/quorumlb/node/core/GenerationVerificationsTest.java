@@ -19,7 +19,7 @@ class GenerationVerificationsTest {
     private final NodeDriver n1 = cluster.node(ClusterFixture.N1);
 
     private GenerationVerification proof(long generation) {
-        return GenerationVerifications.of(n1.state(), ClusterFixture.WEB, generation, cluster.now());
+        return GenerationVerifications.of(n1.state(), ClusterFixture.WEB, generation, 0, cluster.now());
     }
 
     @Test

@@ -66,7 +66,7 @@ class ServiceReadinessTest {
         cluster.admin("be1", AdminState.DRAINED);
         cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2), SECOND);
         GenerationVerification proof =
-                GenerationVerifications.of(n1.state(), ClusterFixture.WEB, cluster.generation(), cluster.now());
+                GenerationVerifications.of(n1.state(), ClusterFixture.WEB, cluster.generation(), 0, cluster.now());
         assertEquals(
                 List.of(ClusterFixture.N1, ClusterFixture.N2),
                 proof.verifiedBy(),

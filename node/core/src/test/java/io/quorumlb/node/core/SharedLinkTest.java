@@ -26,6 +26,8 @@ import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.network.state.SharedLinkView;
+import io.quorumlb.node.core.query.GenerationVerification;
+import io.quorumlb.node.core.query.GenerationVerifications;
 import io.quorumlb.node.core.query.LinkCheck;
 import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.query.VipCheck;
@@ -135,6 +137,11 @@ class SharedLinkTest {
                 .orElseThrow();
     }
 
+    private GenerationVerification verification() {
+        return GenerationVerifications.of(
+                node.state(), 1, log.state().generationNumber(1), log.state().revision(), now);
+    }
+
     private SortedSet<IpAddress> redirected() {
         return Objects.requireNonNull(node.network.sharedLinks().get("eth0")).redirected();
     }
@@ -179,8 +186,11 @@ class SharedLinkTest {
         assertEquals(1, SharedLinkCheck.of(node.state()).getFirst().missing());
         assertEquals(3, node.wanted(NodeEffect.RedirectAddresses.class).size());
 
+        assertTrue(verification().missing().getFirst().reason().endsWith("no tc filter on eth0 redirects " + SECOND));
+
         node.muted.clear();
         until(() -> service(SECOND).state() == ServiceHealth.State.SERVING);
+        assertTrue(verification().complete());
     }
 
     @Test

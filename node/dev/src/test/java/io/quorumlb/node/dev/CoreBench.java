@@ -261,7 +261,7 @@ public final class CoreBench {
     private boolean verified(int pool) {
         NodeState state = leader().state;
         MonotonicTime now = leader().now();
-        return GenerationVerifications.of(state, pool, state.cluster().generationNumber(pool), now)
+        return GenerationVerifications.of(state, pool, state.cluster().generationNumber(pool), 0, now)
                         .complete()
                 && GenerationVerifications.settled(state, pool, state.cluster().revision(), now);
     }

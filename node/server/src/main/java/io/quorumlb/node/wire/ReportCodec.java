@@ -214,6 +214,7 @@ public final class ReportCodec {
                 .setFailClosedPackets(report.failClosedPackets())
                 .setReadBackAgeMillis(WireField.millis(report.readBackAge()));
         report.fingerprint().ifPresent(known -> message.setFingerprint(toWire(known)));
+        report.revision().map(RevisionReportCodec::toWire).ifPresent(message::setVerifiedRevision);
         if (!report.table().equals(TableReport.NONE)) {
             message.setConnectionTable(ConnectionCodec.toWire(report.table()));
         }
@@ -260,7 +261,10 @@ public final class ReportCodec {
                         WireField.number("report.datapath.last_outage_millis", message.getLastOutageMillis())),
                 WireField.duration(message.getReadBackAgeMillis()),
                 message.hasFingerprint() ? Optional.of(fromWire(message.getFingerprint())) : Optional.empty(),
-                ConnectionCodec.fromWire(message.getConnectionTable()));
+                ConnectionCodec.fromWire(message.getConnectionTable()),
+                message.hasVerifiedRevision()
+                        ? Optional.of(RevisionReportCodec.fromWire(message.getVerifiedRevision()))
+                        : Optional.empty());
     }
 
     static io.quorumlb.proto.v1.PoolReport toWire(PoolReport report) {

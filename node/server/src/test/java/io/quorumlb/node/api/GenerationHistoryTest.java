@@ -192,6 +192,23 @@ class GenerationHistoryTest {
     }
 
     @Test
+    void waitWithoutAPoolCoversThePoolsThatTheRevisionAffects() {
+        var wait = WaitForGenerationRequest.newBuilder().setTimeoutMillis(60_000);
+        long guarded = api.setPoolGuards(SetPoolGuardsRequest.newBuilder()
+                        .setPool("web")
+                        .setGuards(PoolGuards.newBuilder().setMovedMaxPercent(1))
+                        .build())
+                .getRevision();
+        assertTrue(api.waitForGeneration(wait.setRevision(guarded).build()).getProven());
+
+        long held = drain("be1");
+        var response = api.waitForGeneration(
+                wait.setRevision(held).setTimeoutMillis(300).build());
+        assertFalse(response.getProven());
+        assertFalse(api.waitForGeneration(wait.setRevision(held + 1).build()).getProven());
+    }
+
+    @Test
     void whatAGuardHoldsIsProvenByNobodyAndNamedWithTheWayOn() {
         var _ = api.setPoolGuards(SetPoolGuardsRequest.newBuilder()
                 .setPool("web")

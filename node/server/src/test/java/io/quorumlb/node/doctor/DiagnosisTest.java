@@ -89,7 +89,8 @@ class DiagnosisTest {
                 Duration.ZERO,
                 Duration.ZERO,
                 Optional.of(new Fingerprint(tables.getOrDefault(node, TABLE), TABLE)),
-                TableReport.NONE);
+                TableReport.NONE,
+                Optional.empty());
         var report = new NodeReport(
                 leads ? new Leadership.Leading(7) : new Leadership.Following(7, N1),
                 1,

@@ -32,12 +32,14 @@ import io.quorumlb.node.core.report.state.RouteReport;
 import io.quorumlb.node.core.report.state.SwitchReport;
 import io.quorumlb.node.core.report.state.TableReport;
 import io.quorumlb.node.core.report.state.TableStatus;
+import io.quorumlb.node.core.report.state.VerifiedRevision;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.proto.v1.GossipBeat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
@@ -215,7 +217,11 @@ public final class GossipMessages {
                 millis(random),
                 millis(random),
                 fingerprint(random),
-                new TableReport(TableStatus.FILLING, "it was paused", new TreeSet<>(List.of(new MacAddress(2)))));
+                new TableReport(TableStatus.FILLING, "it was paused", new TreeSet<>(List.of(new MacAddress(2)))),
+                Optional.of(new VerifiedRevision(
+                                count(random),
+                                new TreeMap<>(Map.of(7, new VerifiedRevision.Lag(count(random), text(random))))))
+                        .filter(_ -> random.nextBoolean()));
         return new NodeReport(
                 leadership,
                 count(random),

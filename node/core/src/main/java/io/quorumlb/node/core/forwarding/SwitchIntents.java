@@ -76,6 +76,8 @@ public final class SwitchIntents {
                 : new TreeMap<>();
         SortedMap<Integer, Defect> unbuilt =
                 new TreeMap<>(step.datapath.quarantine().unbuilt());
+        SortedSet<Integer> outdated = new TreeSet<>(step.datapath.parts().outdatedPools());
+        outdated.removeAll(scope);
         for (int poolId : scope) {
             Optional<PoolGeneration> generation = step.log.cluster().generation(poolId);
             Pool pool = step.log.cluster().model().pools().get(poolId);
@@ -94,7 +96,9 @@ public final class SwitchIntents {
                             .withDeleted(step.log.cluster());
                     Optional<ServedPool> before = Optional.ofNullable(serving.get(poolId));
                     ServedPool now = served(step, table, before, installedMacs);
-                    if (table.asExpected() && withoutMac(now, table).isEmpty() && !before.equals(Optional.of(now))) {
+                    if (!table.asExpected() || !withoutMac(now, table).isEmpty()) {
+                        outdated.add(poolId);
+                    } else if (!before.equals(Optional.of(now))) {
                         serving = serving.with(poolId, now);
                     }
                     built = built.with(poolId, table);
@@ -114,6 +118,7 @@ public final class SwitchIntents {
                 .withTables(built, serving)
                 .withParts(step.datapath
                         .parts()
+                        .withOutdatedPools(outdated)
                         .withPoolsWithDeleted(DeletedMembers.updatePools(
                                 step.datapath.parts().poolsWithDeleted(),
                                 scope,

@@ -1,6 +1,8 @@
 package io.quorumlb.node.core.install;
 
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.node.core.forwarding.SwitchIntents;
+import io.quorumlb.node.core.install.state.RevisionState;
 import io.quorumlb.node.core.install.state.SwitchComparison;
 import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.install.state.SwitchState.Phase;
@@ -200,6 +202,7 @@ public final class FlowReconciler {
 
     public static void tick(StepContext step) {
         if (step.datapath.phase() != Phase.IDLE) {
+            adoptRevisionWithoutChanges(step);
             return;
         }
         if (step.datapath.snapshot().isEmpty()) {
@@ -228,13 +231,7 @@ public final class FlowReconciler {
 
     /** Brings the switch to the desired state. Nearly every step finds the inputs unchanged and returns at once. */
     private static void reconcile(StepContext step, SwitchSnapshot snapshot) {
-        var inputs = new SwitchState.ReconcileInputs(
-                step.log.cluster(),
-                step.neighbours.version(),
-                step.network.view(),
-                step.datapath.dump().version(),
-                step.datapath.table().filling(),
-                step.datapath.table().deadReceivers());
+        SwitchState.ReconcileInputs inputs = inputs(step);
         if (step.datapath.compared().isPresent()
                 && step.datapath.reconciledInputs().equals(Optional.of(inputs))) {
             return;
@@ -242,16 +239,61 @@ public final class FlowReconciler {
         if (verifiesLastChange(step, snapshot, inputs)) {
             return;
         }
+        Optional<SwitchIntent> desired = intent(step, snapshot, inputs);
+        if (desired.isPresent()) {
+            QuarantineInstaller.install(step, snapshot, desired.get(), rest -> compare(step, snapshot, rest));
+        } else {
+            // A port or interface is missing.
+            step.datapath = step.datapath.withRevisions(step.datapath.revisions().revoked().withDesired(Optional.empty()));
+        }
+        step.datapath = step.datapath.withReconciledInputs(Optional.of(inputs));
+    }
+
+    private static SwitchState.ReconcileInputs inputs(StepContext step) {
+        return new SwitchState.ReconcileInputs(
+                step.log.cluster(),
+                step.neighbours.version(),
+                step.network.view(),
+                step.datapath.dump().version(),
+                step.datapath.table().filling(),
+                step.datapath.table().deadReceivers());
+    }
+
+    /** Updates the served pools and returns the desired state; empty while a port or interface is missing. */
+    private static Optional<SwitchIntent> intent(
+            StepContext step, SwitchSnapshot snapshot, SwitchState.ReconcileInputs inputs) {
         SortedSet<Integer> scope =
                 step.datapath.reconciledInputs().flatMap(inputs::changedPools).orElseGet(() -> all(step));
         if (!scope.isEmpty()) {
             SwitchIntents.updateServedPools(step, scope);
             step.datapath = step.datapath.withInstalled(InstalledDigests.withCurrentSets(step, snapshot, scope));
         }
-        SwitchIntents.intent(step, snapshot)
-                .ifPresent(intent ->
-                        QuarantineInstaller.install(step, snapshot, intent, rest -> compare(step, snapshot, rest)));
-        step.datapath = step.datapath.withReconciledInputs(Optional.of(inputs));
+        return SwitchIntents.intent(step, snapshot);
+    }
+
+    /** Verifies a revision that changes no flow without waiting for the audit, which takes seconds on a large switch. */
+    private static void adoptRevisionWithoutChanges(StepContext step) {
+        SwitchState before = step.datapath;
+        ClusterState cluster = step.log.cluster();
+        boolean worthComputing = before.phase() == Phase.READING
+                && before.verified().isPresent()
+                && before.revisions().examined() < cluster.revision()
+                && step.log.caughtUp()
+                && before.reconciledInputs()
+                        .map(SwitchState.ReconcileInputs::cluster)
+                        .filter(last -> last.revision() < cluster.revision()
+                                && cluster.history().changedSince(last.history()).isEmpty())
+                        .isPresent();
+        if (worthComputing) {
+            StepContext.Checkpoint checkpoint = step.checkpoint();
+            Optional<RevisionState.Source> unchanged = before.snapshot()
+                    .flatMap(snapshot -> intent(step, snapshot, inputs(step)))
+                    .filter(intent -> before.verified().equals(Optional.of(intent)))
+                    .map(intent -> RevisionVerifier.source(step, intent));
+            step.rollBack(checkpoint);
+            step.datapath = before.withRevisions(before.revisions().withExamined(cluster.revision()));
+            unchanged.ifPresent(source -> RevisionVerifier.onDesired(step, source));
+        }
     }
 
     /**
@@ -318,6 +360,7 @@ public final class FlowReconciler {
     }
 
     private static void compare(StepContext step, SwitchSnapshot snapshot, SwitchIntent intent) {
+        RevisionVerifier.onDesired(step, RevisionVerifier.source(step, intent));
         if (step.datapath.compared().equals(Optional.of(intent))) {
             return;
         }

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.network;
 
 import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
@@ -18,6 +19,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Decides which addresses the tc filters of each shared link redirect to the switch, and requests them until the
@@ -92,6 +94,37 @@ public final class AddressRedirects {
                     .forEach(addresses::add);
         }
         return addresses;
+    }
+
+    /**
+     * Returns the pools that depend on an address which no filter redirects, each with the reason: the VIP of one of
+     * their listeners, or a gateway or source address in the network of one of their members.
+     */
+    public static SortedMap<Integer, String> unreachablePools(
+            NodeSettings settings, Model model, Optional<NetworkView> view) {
+        SortedMap<Integer, String> pools = new TreeMap<>();
+        for (Attachment attachment : settings.attachments()) {
+            link(view, attachment).ifPresent(link -> {
+                SortedSet<IpAddress> missing = required(settings, model, attachment);
+                missing.removeAll(link.redirected());
+                for (IpAddress address : missing) {
+                    String reason = "no tc filter on %s redirects %s".formatted(attachment.interfaceName(), address);
+                    poolsUsing(model, address).forEach(pool -> pools.putIfAbsent(pool, reason));
+                }
+            });
+        }
+        return pools;
+    }
+
+    private static Stream<Integer> poolsUsing(Model model, IpAddress address) {
+        return model.segmentOf(address)
+                .filter(segment -> segment.allSources().contains(address))
+                .map(segment -> model.members().values().stream()
+                        .filter(member -> !member.retired()
+                                && member.segmentId() == segment.id()
+                                && member.key().address().family() == address.family())
+                        .map(Member::poolId))
+                .orElseGet(() -> model.listenersOn(address).stream().map(Listener::poolId));
     }
 
     /** Returns the attachment on which packets for an address arrive; empty if this node lacks that segment. */

@@ -108,8 +108,14 @@ public final class ClusterViews {
             }
         }
         return node.freshReport()
-                .flatMap(report -> unansweredVip(state.cluster(), node.node(), report)
+                .flatMap(report -> revisionGap(state.cluster(), report)
+                        .or(() -> unansweredVip(state.cluster(), node.node(), report))
                         .or(report.datapath().table()::describeGap));
+    }
+
+    /** Returns the reason why a node has not verified the current revision; empty if it has, or reports none. */
+    public static Optional<String> revisionGap(ClusterState cluster, NodeReport report) {
+        return report.datapath().revision().flatMap(verified -> verified.gapOfAnyPool(cluster.revision()));
     }
 
     private static Optional<String> unansweredVip(ClusterState cluster, NodeId node, NodeReport report) {

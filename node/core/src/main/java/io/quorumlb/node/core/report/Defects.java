@@ -8,7 +8,7 @@ import io.quorumlb.node.core.state.NodeState;
 import java.util.List;
 
 /** Describes contained defects to operators. */
-final class Defects {
+public final class Defects {
     private Defects() {}
 
     /** Returns one message for each defect that this node reports. */
@@ -18,7 +18,8 @@ final class Defects {
                 .toList();
     }
 
-    static String describe(Model model, Defect defect) {
+    /** Returns a message that names the affected object. */
+    public static String describe(Model model, Defect defect) {
         String id = String.valueOf(defect.id());
         String subject = switch (defect.scope()) {
             case POOL ->

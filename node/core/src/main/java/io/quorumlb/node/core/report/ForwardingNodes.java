@@ -2,7 +2,9 @@ package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.revision.Configuration;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.state.RouteState;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
@@ -11,10 +13,12 @@ import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.report.state.RouteGap;
+import io.quorumlb.node.core.report.state.VerifiedRevision;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -24,16 +28,17 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the nodes that forward a listener's traffic, from their fresh reports. A node forwards it if it exports the VIP
- * over an Established BGP session and its switch holds a committed slot table of the pool. The table may be of an
- * earlier generation: a change is installed atomically, so the switch forwards throughout.
+ * over an Established BGP session and its switch holds the listener and a committed slot table of the pool. Both may
+ * be of an earlier version: a change is installed atomically, so the switch forwards throughout.
  */
 public final class ForwardingNodes {
     /**
      * A node with a fresh report.
      *
      * @param tables the reports of the pools whose table is in its switch, by pool ID
+     * @param uninstalled the IDs of the listeners whose address is newer than its verified revision
      */
-    private record Reporter(NodeReport report, SortedMap<Integer, PoolReport> tables) {}
+    private record Reporter(NodeReport report, SortedMap<Integer, PoolReport> tables, SortedSet<Integer> uninstalled) {}
 
     private final ClusterState cluster;
     private final SortedSet<IpAddress> required;
@@ -59,7 +64,32 @@ public final class ForwardingNodes {
     private void add(NodeId node, NodeReport report) {
         SortedMap<Integer, PoolReport> tables = new TreeMap<>();
         report.pools().stream().filter(this::holdsTable).forEach(pool -> tables.put(pool.poolId(), pool));
-        reporters.put(node, new Reporter(report, tables));
+        reporters.put(node, new Reporter(report, tables, uninstalledListeners(report)));
+    }
+
+    /** Without a verified revision, as during a repair or on an earlier release, only the tables are known. */
+    private SortedSet<Integer> uninstalledListeners(NodeReport report) {
+        long verified = report.datapath().revision().map(VerifiedRevision::revision).orElse(0L);
+        SortedSet<Integer> ids = new TreeSet<>();
+        if (verified == 0 || verified >= cluster.revision()) {
+            return ids;
+        }
+        SortedMap<Long, Configuration> since = cluster.revisions().configurations(cluster.configuration(), verified);
+        Model installed = since.firstEntry().getValue().model();
+        for (Listener listener : cluster.model().listeners().values()) {
+            boolean known = listener.meta().revision() <= verified
+                    || installed
+                            .listeners()
+                            .find(listener.id())
+                            .filter(old -> since.containsKey(verified)
+                                    && old.vip().equals(listener.vip())
+                                    && old.traffic().equals(listener.traffic()))
+                            .isPresent();
+            if (!known) {
+                ids.add(listener.id());
+            }
+        }
+        return ids;
     }
 
     private boolean holdsTable(PoolReport pool) {
@@ -91,7 +121,8 @@ public final class ForwardingNodes {
     /** A quarantined pool forwards by its retained flows, although the node may be unable to compute their digest. */
     private static boolean forwards(Reporter reporter, Listener listener, int pool) {
         List<Defect> defects = reporter.report.defects();
-        return defects.stream().noneMatch(defect -> defect.unserved().contains(listener.id()))
+        return !reporter.uninstalled.contains(listener.id())
+                && defects.stream().noneMatch(defect -> defect.unserved().contains(listener.id()))
                 && (reporter.tables.containsKey(pool)
                         || defects.stream().anyMatch(defect -> defect.concerns(Defect.Scope.POOL, pool)));
     }
@@ -126,6 +157,17 @@ public final class ForwardingNodes {
                         || defect.concerns(Defect.Scope.POOL, cluster.servingPool(listener)))
                 .findFirst()
                 .map(defect -> Defects.describe(cluster.model(), defect));
+    }
+
+    /** Returns a message that names the nodes whose switch does not have the listener yet; empty if there are none. */
+    Optional<String> uninstalled(Listener listener) {
+        List<NodeId> nodes = reporters.entrySet().stream()
+                .filter(entry -> entry.getValue().uninstalled.contains(listener.id()))
+                .map(Map.Entry::getKey)
+                .toList();
+        return nodes.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the listener is not verified yet in the switch of " + names(nodes));
     }
 
     /** Returns the nodes without a fresh report. They may or may not be forwarding. */

@@ -50,7 +50,9 @@ public final class NodeHealthEvaluator {
                 .flatMap(pool -> cluster.model().pools().find(pool.poolId()).stream())
                 .map(Pool::name)
                 .toList();
-        boolean serving = cluster.nodes().isForwarding(node) && (report.announced() || !anythingToAnnounce());
+        boolean serving = cluster.nodes().isForwarding(node)
+                && !report.datapath().failed()
+                && (report.announced() || !anythingToAnnounce());
         return new NodeHealth(
                 node,
                 serving,
@@ -74,7 +76,10 @@ public final class NodeHealthEvaluator {
             return "it built a different slot table than the committed one for pool "
                     + String.join(", ", mismatchedPools);
         }
-        return serving ? "" : report.notAnnouncedReason();
+        if (serving) {
+            return "";
+        }
+        return report.datapath().failed() ? report.datapath().detail() : report.notAnnouncedReason();
     }
 
     private static boolean isMismatched(PoolReport pool) {

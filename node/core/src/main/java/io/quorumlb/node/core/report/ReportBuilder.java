@@ -116,6 +116,7 @@ public final class ReportBuilder {
                 datapath.outage().last(),
                 datapath.snapshot().isPresent() ? now.since(datapath.dump().at()) : Duration.ZERO,
                 state.fingerprint().known(),
-                datapath.table().report());
+                datapath.table().report(),
+                Optional.of(datapath.revisions().verified()));
     }
 }

@@ -142,6 +142,7 @@ public final class ServiceHealthEvaluator {
             reasons.add((missing.size() == 1 ? "node %s is not forwarding" : "nodes %s are not forwarding")
                     .formatted(String.join(", ", missing)));
             reasons.addAll(forwarding.exportProblems(listener.vip()));
+            forwarding.uninstalled(listener).ifPresent(reasons::add);
         }
         List<NodeId> outdated = forwarding.outdated(listener);
         if (!outdated.isEmpty()) {
@@ -167,11 +168,12 @@ public final class ServiceHealthEvaluator {
         if (vip.isPresent()) {
             return List.of(
                     vip.get().state() == VipHealth.State.ANSWERED
-                            ? "the owner of VIP %s has no verified slot table; see 'lbctl cluster status'"
-                                    .formatted(listener.vip())
+                            ? forwarding.uninstalled(listener).orElseGet(() -> "the owner of VIP %s has no verified slot table; see 'lbctl cluster status'"
+                                    .formatted(listener.vip()))
                             : vip.get().describe());
         }
         List<String> reasons = new ArrayList<>(forwarding.exportProblems(listener.vip()));
+        forwarding.uninstalled(listener).ifPresent(reasons::add);
         if (reasons.isEmpty()) {
             reasons.add("no node is announcing the VIP with a verified slot table; see 'lbctl cluster status'");
         }

@@ -159,7 +159,10 @@ public final class MaintenanceHandler {
                                 .flatMap(pool -> unverified(state, view, pool).stream()),
                         view
                                 .freshReport()
-                                .flatMap(report -> report.datapath().table().describeGap())
+                                .flatMap(report -> report.datapath()
+                                        .table()
+                                        .describeGap()
+                                        .or(() -> ClusterViews.revisionGap(state.cluster(), report)))
                                 .map(gap -> "it " + gap)
                                 .stream())
                 .collect(Collectors.joining("; "));

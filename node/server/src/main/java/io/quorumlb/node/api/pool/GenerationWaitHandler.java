@@ -9,6 +9,7 @@ import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.core.leader.GenerationProposer;
 import io.quorumlb.node.core.query.GenerationVerification;
 import io.quorumlb.node.core.query.GenerationVerifications;
+import io.quorumlb.node.core.query.RevisionScope;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.state.StateWatch;
@@ -16,13 +17,14 @@ import io.quorumlb.proto.v1.MissingProof;
 import io.quorumlb.proto.v1.WaitForGenerationRequest;
 import io.quorumlb.proto.v1.WaitForGenerationResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Handles WaitForGeneration: waits until the nodes have verified a generation. */
+/** Handles WaitForGeneration: waits until the nodes have verified a revision and a generation. */
 public final class GenerationWaitHandler {
     private static final long TIMEOUT_MILLIS_DEFAULT = 10_000;
     private static final long TIMEOUT_MILLIS_MAX = 600_000;
@@ -40,28 +42,53 @@ public final class GenerationWaitHandler {
      * covers the pool's linked pools, so that a drained member can safely be stopped afterwards.
      */
     public WaitForGenerationResponse respond(WaitForGenerationRequest request) throws InterruptedException {
-        String name = Commands.requireName("pool", request.getPool());
         long requested = requireNonNegative("generation", request.getGeneration());
         long revision = requireNonNegative("revision", request.getRevision());
+        boolean wholeRevision = request.getPool().isEmpty() && requested == 0 && revision > 0;
+        String name = wholeRevision ? "" : Commands.requireName("pool", request.getPool());
         long deadline = nanoTime.getAsLong() + timeout(request).toNanos();
         // The pool may have been created by a revision that this node has not applied yet.
         boolean _ = await(state -> state.cluster().revision() >= revision, deadline);
+        if (wholeRevision) {
+            return awaitRevision(revision, deadline);
+        }
         Pool pool = Listings.pool(watch.current(), "pool", name);
         WaitForGenerationResponse result = awaitVerified(pool.id(), requested, revision, deadline);
-        if (requested != 0 || !result.getProven()) {
+        if (requested != 0) {
             return result;
         }
-        for (Pool linked : FollowedPool.linkedPools(watch.current().cluster().model(), name)) {
-            WaitForGenerationResponse verification = awaitVerified(linked.id(), 0, revision, deadline);
-            if (!verification.getProven()) {
-                var unverified = result.toBuilder()
-                        .setProven(false)
-                        .clearProvenBy()
-                        .addAllProvenBy(verification.getProvenByList());
-                verification
-                        .getMissingList()
-                        .forEach(missing -> unverified.addMissing(missing.toBuilder()
-                                .setReason("linked pool %s: %s".formatted(linked.name(), missing.getReason()))));
+        List<Pool> linked = FollowedPool.linkedPools(watch.current().cluster().model(), name);
+        return awaitAlso(result, "linked pool", linked, revision, deadline);
+    }
+
+    /** Waits for a revision on every switch, and for the pools that it affects. */
+    private WaitForGenerationResponse awaitRevision(long revision, long deadline) throws InterruptedException {
+        boolean _ = await(
+                state -> GenerationVerifications.ofRevision(state, revision, now()).complete(), deadline);
+        NodeState state = watch.current();
+        List<Pool> pools = RevisionScope.pools(state.cluster(), revision).stream()
+                .flatMap(id -> state.cluster().model().pools().find(id).stream())
+                .toList();
+        WaitForGenerationResponse result =
+                toWire(GenerationVerifications.ofRevision(state, revision, now())).build();
+        return awaitAlso(result, "pool", pools, revision, deadline);
+    }
+
+    /** Returns the result if further pools are verified too, and otherwise the missing nodes of the first that is not. */
+    private WaitForGenerationResponse awaitAlso(
+            WaitForGenerationResponse result, String kind, List<Pool> pools, long revision, long deadline)
+            throws InterruptedException {
+        if (!result.getProven()) {
+            return result;
+        }
+        for (Pool pool : pools) {
+            WaitForGenerationResponse other = awaitVerified(pool.id(), 0, revision, deadline);
+            if (!other.getProven()) {
+                var unverified = other.toBuilder().setGeneration(result.getGeneration());
+                unverified
+                        .getMissingBuilderList()
+                        .forEach(missing ->
+                                missing.setReason("%s %s: %s".formatted(kind, pool.name(), missing.getReason())));
                 return unverified.build();
             }
         }
@@ -71,6 +98,7 @@ public final class GenerationWaitHandler {
     private WaitForGenerationResponse awaitVerified(int pool, long requested, long revision, long deadline)
             throws InterruptedException {
         long generation = requested;
+        long required = requested == 0 && revision == 0 ? watch.current().cluster().revision() : revision;
         if (requested == 0) {
             long reflected = Math.max(revision, watch.current().cluster().revision());
             if (!await(
@@ -86,8 +114,8 @@ public final class GenerationWaitHandler {
         }
         long target = generation;
         boolean _ = await(
-                state -> GenerationVerifications.of(state, pool, target, now()).complete(), deadline);
-        return toWire(GenerationVerifications.of(watch.current(), pool, target, now()))
+                state -> GenerationVerifications.of(state, pool, target, required, now()).complete(), deadline);
+        return toWire(GenerationVerifications.of(watch.current(), pool, target, required, now()))
                 .build();
     }
 
@@ -121,7 +149,7 @@ public final class GenerationWaitHandler {
     private WaitForGenerationResponse unsettledResponse(int poolId, long revision) {
         NodeState state = watch.current();
         GenerationVerification verification =
-                GenerationVerifications.of(state, poolId, state.cluster().generationNumber(poolId), now());
+                GenerationVerifications.of(state, poolId, state.cluster().generationNumber(poolId), 0, now());
         var response = toWire(verification).setProven(false).clearProvenBy().clearMissing();
         SortedMap<String, MissingProof> missing = new TreeMap<>();
         verification

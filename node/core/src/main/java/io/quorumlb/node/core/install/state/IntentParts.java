@@ -13,6 +13,7 @@ import java.util.TreeSet;
  * The parts of the desired switch state that outlast a change of one pool.
  *
  * @param poolsWithDeleted the served pools that have a member which is no longer configured
+ * @param outdatedPools the pools whose committed state cannot be served yet
  * @param listeners the served listeners
  * @param filters their allow and deny lists
  * @param fragments the IDs of those that forward fragments
@@ -21,16 +22,18 @@ import java.util.TreeSet;
 @RecordBuilder
 public record IntentParts(
         SortedSet<Integer> poolsWithDeleted,
+        SortedSet<Integer> outdatedPools,
         List<ServedListener> listeners,
         SourceFilters filters,
         SortedSet<Integer> fragments,
         DecisionInputs listenerInputs)
         implements IntentPartsBuilder.With {
     static final IntentParts NONE =
-            new IntentParts(new TreeSet<>(), List.of(), SourceFilters.NONE, new TreeSet<>(), DecisionInputs.NOTHING);
+            new IntentParts(new TreeSet<>(), new TreeSet<>(), List.of(), SourceFilters.NONE, new TreeSet<>(), DecisionInputs.NOTHING);
 
     public IntentParts {
         poolsWithDeleted = Collections.unmodifiableSortedSet(poolsWithDeleted);
+        outdatedPools = Collections.unmodifiableSortedSet(outdatedPools);
         listeners = List.copyOf(listeners);
     }
 }

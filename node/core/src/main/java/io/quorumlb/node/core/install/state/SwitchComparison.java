@@ -198,6 +198,18 @@ public record SwitchComparison(
         return basis.filter(Basis::current).map(Basis::suspects).orElse(Collections.emptySortedSet());
     }
 
+    /**
+     * Returns the pools whose flows may differ from an intent, if the last dump shows that all other flows match it;
+     * otherwise empty, as while a change is in flight.
+     */
+    public Optional<SortedSet<Integer>> poolsDifferingFrom(SwitchIntent intent) {
+        return basis.filter(known -> known.current()
+                        && attempt.isEmpty()
+                        && !known.suspects().contains(0)
+                        && known.intent().equals(intent))
+                .map(Basis::suspects);
+    }
+
     /** Returns the listeners whose flows are verified, by ID. */
     public SortedMap<Integer, ServedListener> verifiedListeners() {
         SortedMap<Integer, ServedListener> listeners = new TreeMap<>();

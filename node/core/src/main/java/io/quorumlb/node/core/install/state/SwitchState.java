@@ -26,6 +26,7 @@ import java.util.SortedSet;
  * @param serving the newest installable generation of each pool
  * @param parts the reusable parts of the desired state
  * @param comparison the installed flows compared with the desired ones
+ * @param revisions the configuration revision of the installed flows
  * @param repairs the repairs of external changes
  * @param outage the outage history
  * @param setup the OVSDB configuration
@@ -43,6 +44,7 @@ public record SwitchState(
         IdMap<ServedPool> serving,
         IntentParts parts,
         SwitchComparison comparison,
+        RevisionState revisions,
         RepairState repairs,
         SwitchOutage outage,
         SwitchSetup setup,
@@ -106,6 +108,7 @@ public record SwitchState(
                 IdMap.empty(),
                 IntentParts.NONE,
                 SwitchComparison.none(),
+                RevisionState.NONE,
                 RepairState.none(now),
                 SwitchOutage.none(),
                 SwitchSetup.unknown(),
@@ -161,7 +164,7 @@ public record SwitchState(
     }
 
     public SwitchState failed(String reason, MonotonicTime retryAt) {
-        return read(dump.failed(reason, retryAt), SwitchComparison.none()).withReadAgainAt(Optional.empty());
+        return read(dump.failed(reason, retryAt), SwitchComparison.none()).withReadAgainAt(Optional.empty()).withoutRevision();
     }
 
     public SwitchState withInstalled(IdMap<Digest> digests) {
@@ -182,7 +185,7 @@ public record SwitchState(
     }
 
     public SwitchState repaired(List<FlowDifference> found, MonotonicTime now) {
-        return withRepairs(repairs.afterRepair(found, now));
+        return withRepairs(repairs.afterRepair(found, now)).withoutRevision();
     }
 
     public SwitchState matched(SwitchIntent intent, SortedSet<Integer> part, SortedSet<Integer> left) {
@@ -195,15 +198,20 @@ public record SwitchState(
 
     /** Discards the comparison. A call in flight continues. */
     public SwitchState invalidated() {
-        return withComparison(SwitchComparison.none());
+        return withComparison(SwitchComparison.none()).withoutRevision();
     }
 
     public SwitchState unverified() {
-        return withComparison(comparison.unverified());
+        return withComparison(comparison.unverified()).withoutRevision();
     }
 
     public SwitchState waiting(SwitchIntent intent) {
-        return withComparison(comparison.waiting(intent));
+        return withComparison(comparison.waiting(intent)).withoutRevision();
+    }
+
+    /** Records that the switch may have lost flows of its verified revision. */
+    public SwitchState withoutRevision() {
+        return withRevisions(revisions.revoked());
     }
 
     private SwitchState read(FlowDumpState nextDump, SwitchComparison nextComparison) {

@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param readBackAge the time since the last successful flow dump
  * @param fingerprint the hash fingerprint; empty until it is taken
  * @param table the completeness of its connection table
+ * @param revision the configuration revision that it has verified; empty for versions that do not report it
  */
 @RecordBuilder
 public record SwitchReport(
@@ -40,7 +41,8 @@ public record SwitchReport(
         Duration lastOutage,
         Duration readBackAge,
         Optional<Fingerprint> fingerprint,
-        TableReport table)
+        TableReport table,
+        Optional<VerifiedRevision> revision)
         implements SwitchReportBuilder.With {
     /** Returns true if the switch could not be read. */
     public boolean failed() {
