@@ -78,6 +78,10 @@ class OperationCommandsTest {
                   observer: 'n3'
                   probes { node: 'n3' answered: true streak: 1 }
                 }
+                observers {
+                  observer: 'n4'
+                  probes { node: 'n4' answered: true obstacle: 'node.yaml has no link to segment dmz' }
+                }
                 votes_up: 1 votes_stale: 2 majority: 2 fresh_for_millis: 3000
                 ruling: RULING_HELD_DOWN
                 ruling_detail: 'an operator holds it down: it takes no traffic, whatever the nodes see'

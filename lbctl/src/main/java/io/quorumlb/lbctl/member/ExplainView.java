@@ -157,7 +157,13 @@ final class ExplainView implements View<ExplainMemberResponse> {
                         response.getRise(),
                         response.getFall());
         if (probes.getHealth() == Health.HEALTH_UNSPECIFIED) {
-            return "not enough probes yet: " + streak;
+            return probes.getObstacle().isEmpty()
+                    ? "not enough probes yet: " + streak
+                    : "no observation: " + probes.getObstacle();
+        }
+        if (!probes.getObstacle().isEmpty()) {
+            return "last observed it %s, no fresh observation: %s"
+                    .formatted(EnumNames.upper(Health.class, probes.getHealthValue()), probes.getObstacle());
         }
         return "observes it %s%s%s: %s"
                 .formatted(

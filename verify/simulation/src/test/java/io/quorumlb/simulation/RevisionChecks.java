@@ -22,7 +22,7 @@ import java.util.TreeSet;
 /** Compares the revisions that nodes report as verified, and the waits that succeed, with the switches' flows. */
 final class RevisionChecks {
     private static final int LISTENER_TABLE = 8;
-    private static final long OBJECT_MASK = 0xffff;
+    private static final long OBJECT_MASK = 0xff_ffff;
 
     private final World world;
     private final CommittedHistory history;

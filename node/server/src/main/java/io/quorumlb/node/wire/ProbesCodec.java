@@ -1,6 +1,7 @@
 package io.quorumlb.node.wire;
 
 import io.quorumlb.consensus.wire.WireEnums;
+import io.quorumlb.node.core.health.ProbeObstacles;
 import io.quorumlb.node.core.health.state.ProbeView;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -16,6 +17,12 @@ public final class ProbesCodec {
         var message =
                 NodeProbes.newBuilder().setNode(state.settings().self().value()).setAnswered(true);
         state.probeView(memberId, now).ifPresent(view -> fill(message, view));
+        state.cluster()
+                .model()
+                .members()
+                .find(memberId)
+                .flatMap(member -> ProbeObstacles.of(state, member, now))
+                .ifPresent(message::setObstacle);
         return message.build();
     }
 

@@ -59,16 +59,20 @@ record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
 
     /** Returns false for a success that does not show that the member has its VIPs. */
     static boolean counts(StepContext step, int memberId, ProbeResult result) {
+        return !result.success() || !lacksMac(step, memberId);
+    }
+
+    /** Returns true if the member is probed at its VIPs, and its MAC address is unknown. */
+    static boolean lacksMac(StepContext step, int memberId) {
         Model model = step.log.cluster().model();
-        return !result.success()
-                || model.members()
+        return model.members()
                         .find(memberId)
                         .filter(member -> !vips(step.log.cluster(), member).isEmpty())
                         .flatMap(member -> model.segments()
                                 .find(member.segmentId())
                                 .filter(segment ->
                                         VipProbePaths.mac(step, segment, member).isEmpty()))
-                        .isEmpty();
+                        .isPresent();
     }
 
     private static SortedSet<IpAddress> vips(ClusterState cluster, Member member) {

@@ -1,7 +1,6 @@
 package io.quorumlb.node.core.health;
 
 import io.quorumlb.consensus.model.IdMap;
-import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
@@ -9,7 +8,6 @@ import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Suspicion;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.node.core.forwarding.SwitchIntents;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.health.state.ProbeQueue;
 import io.quorumlb.node.core.health.state.ProbeResult;
@@ -23,10 +21,6 @@ import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.time.PhasedSchedule;
-import io.quorumlb.ovs.flow.InstalledFlow;
-import io.quorumlb.ovs.flow.SwitchSnapshot;
-import io.quorumlb.ovs.pipeline.Pipeline;
-import io.quorumlb.ovs.pipeline.Port;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -339,46 +333,14 @@ public final class ProbeScheduler {
         return Math.toIntExact((monitor.timeout().toNanos() + fast - 1) / fast) + 1;
     }
 
-    /**
-     * Returns the source address for a probe; empty while the switch does not forward this node's local traffic on the
-     * segment. A probe through an empty switch gives no evidence: after a full restart every node would report every
-     * member down.
-     */
     private static Optional<IpAddress> source(StepContext step, Member member) {
         // Cached per step: hundreds of probes may start from the same few addresses.
         return step.probeSources.computeIfAbsent(
                 new StepContext.ProbeSourceKey(
                         member.segmentId(), member.key().address().family()),
-                _ -> find(step, member));
-    }
-
-    private static Optional<IpAddress> find(StepContext step, Member member) {
-        return step.log
-                .cluster()
-                .model()
-                .segments()
-                .find(member.segmentId())
-                .flatMap(segment -> segment.network(member.key().address().family())
-                        .flatMap(network -> source(step, segment.name(), network.prefix())));
-    }
-
-    private static Optional<IpAddress> source(StepContext step, String segment, IpPrefix network) {
-        return step.datapath
-                .snapshot()
-                .flatMap(
-                        snapshot -> Optional.ofNullable(step.settings.segments().get(segment))
-                                .flatMap(attachment -> SwitchIntents.port(step, snapshot, attachment))
-                                .filter(port -> forwardsLocalTraffic(snapshot, port))
-                                .flatMap(port -> port.addresses().stream()
-                                        .filter(network::contains)
-                                        .findFirst()));
-    }
-
-    private static boolean forwardsLocalTraffic(SwitchSnapshot snapshot, Port port) {
-        return Pipeline.localTraffic(port).stream().allMatch(flow -> {
-            InstalledFlow installed = snapshot.own().get(flow.key());
-            return installed != null && installed.flow().equals(flow);
-        });
+                _ -> ProbeSource.of(step, member) instanceof ProbeSource.Found(IpAddress address)
+                        ? Optional.of(address)
+                        : Optional.empty());
     }
 
     private static MonotonicTime next(StepContext step, Member member, HealthMonitor monitor) {

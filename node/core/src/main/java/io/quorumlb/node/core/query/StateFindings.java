@@ -6,6 +6,7 @@ import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.health.ProbeObstacles;
 import io.quorumlb.node.core.install.state.RepairState;
 import io.quorumlb.node.core.leader.LeaderStepDown;
 import io.quorumlb.node.core.report.DiscoveryProblems;
@@ -70,6 +71,8 @@ public final class StateFindings {
         findings.found.addAll(WebhookFindings.of(state, now));
         LeaderStepDown.gossipQuorumLoss(state, now)
                 .ifPresent(loss -> findings.add(FindingCode.DEAF_LEADER, "the leader " + loss));
+        ProbeObstacles.unattachedNetworks(state, now)
+                .forEach(message -> findings.add(FindingCode.SEGMENT_UNATTACHED, message));
         new UnobservedMembers(state, now)
                 .describeAll()
                 .forEach(message -> findings.found.add(new DoctorFinding("", FindingCode.MEMBERS_UNOBSERVED, message)));

@@ -153,6 +153,13 @@ public final class PoolReportBuilder {
                 state.datapath().serving().get(table.generation().poolId()));
         List<ServedMember> missing =
                 SwitchIntents.withoutMac(SwitchIntents.served(step, table, before, new TreeMap<>()), table);
+        Optional<String> unattached = missing.stream()
+                .map(ServedMember::segment)
+                .filter(segment -> !segment.isEmpty() && !state.settings().segments().containsKey(segment))
+                .findFirst();
+        if (unattached.isPresent()) {
+            return "no link to segment " + unattached.get();
+        }
         // All addresses may have been resolved since the table was last evaluated.
         return missing.isEmpty()
                 ? ""

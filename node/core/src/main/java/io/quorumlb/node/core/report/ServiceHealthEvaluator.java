@@ -33,6 +33,7 @@ public final class ServiceHealthEvaluator {
     private static final int NAMES_MAX = 3;
 
     private final NodeState state;
+    private final MonotonicTime now;
     private final ClusterState cluster;
     private final Observations observations;
     private final UnobservedMembers unobserved;
@@ -46,6 +47,7 @@ public final class ServiceHealthEvaluator {
 
     private ServiceHealthEvaluator(NodeState state, MonotonicTime now) {
         this.state = state;
+        this.now = now;
         this.cluster = state.cluster();
         this.observations = new Observations(state, now);
         this.unobserved = new UnobservedMembers(state, now);
@@ -298,6 +300,23 @@ public final class ServiceHealthEvaluator {
                 .orElse("");
     }
 
+    /** Describes a member that no node sees down. */
+    private String describeUndecided(Member member, List<Observation> found) {
+        int up = state.monitor(member.id())
+                .map(monitor -> Verdicts.fresh(found, state.settings().voters(), monitor)
+                        .size())
+                .orElse(0);
+        if (up >= state.settings().majority()) {
+            return "healthy but not eligible yet; see 'lbctl member explain'";
+        }
+        return MissingObservations.of(state, member, now)
+                .orElse(
+                        up == 0
+                                ? "waiting for its first health checks"
+                                : "seen up by only %d of %d nodes; see 'lbctl member explain'"
+                                        .formatted(up, state.settings().voters().size()));
+    }
+
     /** Returns the most common probe error among the nodes that see the member down. */
     private String describeCause(Member member) {
         List<Observation> found = observations.of(member.id());
@@ -307,9 +326,7 @@ public final class ServiceHealthEvaluator {
                 .forEach(seen -> down.merge(seen.detail(), 1, Integer::sum));
         int observers = down.values().stream().mapToInt(Integer::intValue).sum();
         if (observers == 0) {
-            return found.isEmpty()
-                    ? "waiting for its first health checks"
-                    : "healthy but not eligible yet; see 'lbctl member explain'";
+            return describeUndecided(member, found);
         }
         String detail = down.entrySet().stream()
                 .max(Map.Entry.comparingByValue())

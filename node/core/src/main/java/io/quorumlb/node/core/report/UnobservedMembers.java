@@ -80,8 +80,14 @@ public final class UnobservedMembers {
         }
         String names = members.stream().limit(NAMED).map(Member::name).collect(Collectors.joining(", "));
         String more = members.size() > NAMED ? " and %d more".formatted(members.size() - NAMED) : "";
-        return Optional.of(
-                "%s%s: health unknown, no fresh check results from a majority of the nodes".formatted(names, more));
+        String cause = members.stream()
+                .limit(NAMED)
+                .flatMap(member -> MissingObservations.unattachedVoters(state, member, now).stream())
+                .findFirst()
+                .map(": "::concat)
+                .orElse("");
+        return Optional.of("%s%s: health unknown, no fresh check results from a majority of the nodes%s"
+                .formatted(names, more, cause));
     }
 
     /** Returns one message for each pool with unobserved members. The text is identical on every node. */

@@ -29,6 +29,7 @@ import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.MemberCommands;
 import io.quorumlb.node.core.leader.GenerationProposer;
 import io.quorumlb.node.core.leader.HealthHistory;
+import io.quorumlb.node.core.report.MissingObservations;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -142,6 +143,11 @@ public final class ExplainHandler {
                 .setFreshForMillis(ObservationCodec.millis(Verdicts.freshFor(pool.monitor())));
         pending.forEach((node, probes) -> {
             var view = ObserverView.newBuilder().setObserver(node.value()).setProbes(probes.join());
+            NodeProbes reported = view.getProbes();
+            if (reported.getAnswered() && reported.getResultsCount() == 0 && reported.getObstacle().isEmpty()) {
+                // An earlier release names no obstacle.
+                MissingObservations.of(state, node, member, now).ifPresent(view.getProbesBuilder()::setObstacle);
+            }
             observations.stream()
                     .filter(observation -> observation.observer().equals(node))
                     .findFirst()
@@ -160,7 +166,7 @@ public final class ExplainHandler {
                 .setRulingDetail(
                         isHeld(ruling, plan)
                                 ? EligibilityText.held(ruling, pool)
-                                : EligibilityText.of(ruling, pool) + share(ruling) + connections(ruling))
+                                : EligibilityText.of(ruling, pool) + share(ruling) + connections(ruling) + missingVotes(ruling))
                 .addAllHolds(plan.holds().stream().map(ReportCodec::toWire).toList())
                 .setPenalty(penalty.points())
                 .setHeldDown(penalty.heldDown())
@@ -175,6 +181,12 @@ public final class ExplainHandler {
         if (plan instanceof Plan.Commit commit) {
             response.setNextEffectiveWeight(commit.command().effectiveWeights().getOrDefault(member.id(), 0));
         }
+    }
+
+    private String missingVotes(EligibilityReason ruling) {
+        return ruling == EligibilityReason.NO_MAJORITY || ruling == EligibilityReason.SETTLING
+                ? MissingObservations.of(state, member, now).map("; "::concat).orElse("")
+                : "";
     }
 
     /** Describes how the reported weight scales a healthy member's share; empty if the monitor reads none. */

@@ -21,6 +21,7 @@ import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.api.request.MemberCommands;
+import io.quorumlb.node.core.report.MissingObservations;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -164,7 +165,7 @@ public final class Listings {
                 .setSlots(slots.getOrDefault(member.id(), 0))
                 .setKeepsConnections(RetentionRules.keepsAfterFailure(cluster, member))
                 .setHeldDown(weights.getOrDefault(member.id(), 0) == 0 ? heldDown(state, member, now) : "")
-                .addAllObservations(observationsByNode(state, new Observations(state, now).of(member.id())))));
+                .addAllObservations(observationsByNode(state, member, now))));
         return response.build();
     }
 
@@ -253,7 +254,9 @@ public final class Listings {
     }
 
     /** Returns one entry per node, including nodes that have no observation of the member yet. */
-    private static List<MemberObservation> observationsByNode(NodeState state, List<Observation> observations) {
+    private static List<MemberObservation> observationsByNode(
+            NodeState state, Member member, MonotonicTime now) {
+        List<Observation> observations = new Observations(state, now).of(member.id());
         return state.settings().nodes().stream()
                 .map(node -> observations.stream()
                         .filter(observation -> observation.observer().equals(node))
@@ -261,7 +264,7 @@ public final class Listings {
                         .map(Listings::toWire)
                         .orElseGet(() -> MemberObservation.newBuilder()
                                 .setObserver(node.value())
-                                .setDetail("not enough probes yet")
+                                .setDetail(MissingObservations.of(state, node, member, now).orElse("not enough probes yet"))
                                 .build()))
                 .toList();
     }

@@ -14,6 +14,11 @@ import java.util.Optional;
 public record ProbeBacklog(Deadlines probed, Deadlines unprobed, Optional<MonotonicTime> nextBatch) {
     static final ProbeBacklog NONE = new ProbeBacklog(Deadlines.NONE, Deadlines.NONE, Optional.empty());
 
+    /** Returns true if the member's probe waits. */
+    public boolean contains(int memberId) {
+        return probed.byId().containsKey(memberId) || unprobed.byId().containsKey(memberId);
+    }
+
     /** Returns true if no probe waits. */
     public boolean isEmpty() {
         return probed.isEmpty() && unprobed.isEmpty();

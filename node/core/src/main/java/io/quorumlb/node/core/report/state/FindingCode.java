@@ -251,6 +251,13 @@ public enum FindingCode {
             "A pool's members do not follow its DNS name: the query fails, an address is unusable, or a change is held back.",
             "Correct the records or the DNS servers, which every node must reach, or follow the message. The last"
                     + " members keep serving meanwhile."),
+    SEGMENT_UNATTACHED(
+            "segment-unattached",
+            Severity.ERROR,
+            "The node has no link or no local address in a network that has members. It cannot probe them, and"
+                    + " cannot install a table in which one of them has slots.",
+            "Give the node a link to the segment in node.yaml, with an address in each of the segment's networks,"
+                    + " and run 'lbnode setup'. Or move the members to an attached segment that has a router to them."),
     MEMBERS_UNOBSERVED(
             "members-unobserved",
             Severity.ERROR,

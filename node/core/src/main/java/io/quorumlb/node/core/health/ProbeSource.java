@@ -1,0 +1,72 @@
+package io.quorumlb.node.core.health;
+
+import io.quorumlb.consensus.model.IpPrefix;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.node.core.forwarding.SwitchIntents;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.pipeline.Pipeline;
+import io.quorumlb.ovs.pipeline.Port;
+import java.util.Optional;
+
+/** This node's local address for the probes into one network of a segment, or the reason why it has none. */
+sealed interface ProbeSource {
+    /** Probes can be sent from the address. */
+    record Found(IpAddress address) implements ProbeSource {}
+
+    /** The node is not set up for the network, which only an operator can change. */
+    record Unattached(String reason) implements ProbeSource {}
+
+    /** The switch or an interface is not ready. */
+    record Unavailable(String reason) implements ProbeSource {}
+
+    /**
+     * Returns the source of a member's probes. There is none while the switch does not forward this node's local traffic
+     * on the segment: after a full restart every node would otherwise report every member down.
+     */
+    static ProbeSource of(StepContext step, Member member) {
+        Segment segment = step.log.cluster().model().segments().get(member.segmentId());
+        if (segment == null) {
+            return new Unavailable("the member's segment was deleted");
+        }
+        Attachment attachment = step.settings.segments().get(segment.name());
+        if (attachment == null) {
+            return new Unattached("node.yaml has no link to segment " + segment.name());
+        }
+        IpFamily family = member.key().address().family();
+        Optional<IpPrefix> prefix = segment.network(family).map(Segment.Network::prefix);
+        if (prefix.isEmpty()) {
+            return new Unattached("segment %s has no %s network".formatted(segment.name(), family.label()));
+        }
+        Optional<SwitchSnapshot> snapshot = step.datapath.snapshot();
+        if (snapshot.isEmpty()) {
+            return new Unavailable("the switch is unavailable: " + step.datapath.dump().failure());
+        }
+        Optional<Port> port = SwitchIntents.port(step, snapshot.get(), attachment);
+        if (port.isEmpty()) {
+            return new Unavailable("port %s or interface %s of segment %s is missing or has no address"
+                    .formatted(attachment.port(), attachment.interfaceName(), segment.name()));
+        }
+        Optional<IpAddress> address =
+                port.get().addresses().stream().filter(prefix.get()::contains).findFirst();
+        if (address.isEmpty()) {
+            return new Unattached("interface %s of segment %s has no address in %s"
+                    .formatted(attachment.interfaceName(), segment.name(), prefix.get()));
+        }
+        return forwardsLocalTraffic(snapshot.get(), port.get())
+                ? new Found(address.get())
+                : new Unavailable("the switch does not have the flows of segment %s yet".formatted(segment.name()));
+    }
+
+    private static boolean forwardsLocalTraffic(SwitchSnapshot snapshot, Port port) {
+        return Pipeline.localTraffic(port).stream().allMatch(flow -> {
+            InstalledFlow installed = snapshot.own().get(flow.key());
+            return installed != null && installed.flow().equals(flow);
+        });
+    }
+}
