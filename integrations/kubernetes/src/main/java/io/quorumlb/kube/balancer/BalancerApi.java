@@ -17,9 +17,11 @@ import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.ListNodesRequest;
 import io.quorumlb.proto.v1.ListPrefixListsRequest;
 import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.MissingProof;
 import io.quorumlb.proto.v1.PrefixList;
 import io.quorumlb.proto.v1.UpgradePoolRequest;
 import io.quorumlb.proto.v1.WaitForGenerationRequest;
+import io.quorumlb.proto.v1.WaitForGenerationResponse;
 import io.quorumlb.proto.v1.WatchResponse;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.time.Duration;
@@ -133,8 +135,8 @@ public final class BalancerApi {
     }
 
     /**
-     * Waits until the switches have the revision. After five seconds a majority suffices, so that one faulty node does not
-     * hold back every new Service.
+     * Waits until the switches have the revision. After five seconds a majority that includes the VIP's owner
+     * suffices, so that one faulty node does not hold back every new Service.
      *
      * @return the problem; empty on success
      */
@@ -147,12 +149,28 @@ public final class BalancerApi {
                             .setRevision(revision)
                             .setTimeoutMillis(VERIFY_MILLIS)
                             .build());
-            if (!response.getProven() && response.getProvenByCount() <= response.getMissingCount()) {
-                return Optional.of(
-                        "no majority of the quorumlb nodes has installed pool %s yet: see 'lbctl cluster status'"
-                                .formatted(pool));
+            Optional<String> problem = problem(pool, response);
+            if (problem.isPresent()) {
+                return problem;
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the reason why too few nodes have verified a pool; empty if enough have. */
+    static Optional<String> problem(String pool, WaitForGenerationResponse response) {
+        if (response.getProven()) {
+            return Optional.empty();
+        }
+        if (response.getProvenByCount() <= response.getMissingCount()) {
+            return Optional.of(
+                    "no majority of the quorumlb nodes has installed pool %s yet: see 'lbctl cluster status'"
+                            .formatted(pool));
+        }
+        return response.getMissingList().stream()
+                .filter(MissingProof::getOwnsVip)
+                .findFirst()
+                .map(owner -> "node %s owns the VIP and has not installed pool %s yet: see 'lbctl cluster status'"
+                        .formatted(owner.getNode(), pool));
     }
 }

@@ -20,19 +20,22 @@ function row({ node, reachable, heard, ageMillis, report, maintenance }, pools) 
     const lastSeen = heard ? `no, for ${duration(ageMillis)}` : 'never seen';
     return { name: node, role: '', reachable: lastSeen, announced: 'unknown', verified: 'unknown', healthy: Boolean(maintenance), reasons: notes };
   }
+  const lagging = new Map(report.datapath?.verifiedRevision?.laggingPools.map(({ poolId, reason }) => [poolId, reason]));
   const unverified = pools.filter((pool) => !report.pools.some((of) => of.poolId === pool.id && isVerified(of, pool)));
+  const behind = pools.filter((pool) => lagging.has(pool.id) && !unverified.includes(pool));
   const gaps = tableGaps(report);
   return {
     name: node,
     role: enumLabel(report.role, 'RAFT_ROLE_'),
     reachable: 'yes',
     announced: report.announced ? 'yes' : 'no',
-    verified: `${pools.length - unverified.length}/${pools.length}`,
-    healthy: (report.announced || Boolean(maintenance)) && unverified.length === 0 && gaps.length === 0 && report.problems.length === 0,
+    verified: `${pools.length - unverified.length - behind.length}/${pools.length}`,
+    healthy: (report.announced || Boolean(maintenance)) && unverified.length + behind.length === 0 && gaps.length === 0 && report.problems.length === 0,
     reasons: [
       ...notes,
       ...(report.announced || maintenance ? [] : [report.notAnnouncedReason || 'its routes are withdrawn']),
       ...unverified.map((pool) => unverifiedReason(report.pools.find((of) => of.poolId === pool.id), pool)),
+      ...behind.map((pool) => `pool ${pool.name}: ${lagging.get(pool.id)}`),
       ...gaps,
       ...report.problems,
     ],

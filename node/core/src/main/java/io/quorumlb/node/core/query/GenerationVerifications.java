@@ -23,8 +23,11 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 
 /** Determines from the nodes' reports which generations and revisions they have verified. */
 public final class GenerationVerifications {
@@ -137,6 +140,14 @@ public final class GenerationVerifications {
                 : Optional.of("%s generation %d%s"
                         .formatted(
                                 pool.state(), pool.generation(), pool.detail().isEmpty() ? "" : ": " + pool.detail()));
+    }
+
+    /** Returns the nodes that alone carry the traffic of one of the pool's VIPs. */
+    public static SortedSet<NodeId> vipOwners(ClusterState cluster, int poolId) {
+        return answeredVips(cluster, poolId).stream()
+                .flatMap(vip -> cluster.ownership().owner(vip).stream())
+                .map(VipOwner::node)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns the owned VIPs of the pool's listeners for which a node must answer. */

@@ -19,6 +19,7 @@ import io.quorumlb.proto.v1.WaitForGenerationResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -65,12 +66,12 @@ public final class GenerationWaitHandler {
     private WaitForGenerationResponse awaitRevision(long revision, long deadline) throws InterruptedException {
         boolean _ = await(
                 state -> GenerationVerifications.ofRevision(state, revision, now()).complete(), deadline);
-        NodeState state = watch.current();
-        List<Pool> pools = RevisionScope.pools(state.cluster(), revision).stream()
-                .flatMap(id -> state.cluster().model().pools().find(id).stream())
+        NodeState last = watch.current();
+        List<Pool> pools = RevisionScope.pools(last.cluster(), revision).stream()
+                .flatMap(id -> last.cluster().model().pools().find(id).stream())
                 .toList();
         WaitForGenerationResponse result =
-                toWire(GenerationVerifications.ofRevision(state, revision, now())).build();
+                toWire(GenerationVerifications.ofRevision(last, revision, now())).build();
         return awaitAlso(result, "pool", pools, revision, deadline);
     }
 
@@ -115,8 +116,12 @@ public final class GenerationWaitHandler {
         long target = generation;
         boolean _ = await(
                 state -> GenerationVerifications.of(state, pool, target, required, now()).complete(), deadline);
-        return toWire(GenerationVerifications.of(watch.current(), pool, target, required, now()))
-                .build();
+        NodeState last = watch.current();
+        var response = toWire(GenerationVerifications.of(last, pool, target, required, now()));
+        SortedSet<NodeId> owners = GenerationVerifications.vipOwners(last.cluster(), pool);
+        response.getMissingBuilderList()
+                .forEach(missing -> missing.setOwnsVip(owners.contains(new NodeId(missing.getNode()))));
+        return response.build();
     }
 
     private boolean await(Predicate<NodeState> condition, long deadline) throws InterruptedException {
