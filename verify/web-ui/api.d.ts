@@ -60,6 +60,14 @@ declare namespace Api {
   }
   interface SwitchReport {
     connectionTable?: ConnectionTableReport;
+    verifiedRevision?: VerifiedRevision;
+  }
+  interface VerifiedRevision {
+    laggingPools: LaggingPool[];
+  }
+  interface LaggingPool {
+    poolId: number;
+    reason: string;
   }
   interface ConnectionTableReport {
     state: string;

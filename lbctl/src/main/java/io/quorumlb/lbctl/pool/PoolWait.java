@@ -12,8 +12,9 @@ import picocli.CommandLine.Parameters;
 
 /** Waits until every reachable node has verified a pool's slot table in its switch. */
 @Command(
-        description = "Wait until a pool and its listeners are installed. Waits up to --timeout for every reachable node to"
-                + " verify the table in its switch. Without options, waits for the current generation.",
+        description =
+                "Wait until a pool and its listeners are installed. Waits up to --timeout for every reachable node to"
+                        + " verify the table in its switch. Without options, waits for the current generation.",
         footer = {
             "# Wait until revision 42 is installed on every reachable node",
             "lbctl pool wait web --revision 42 --timeout 2m"

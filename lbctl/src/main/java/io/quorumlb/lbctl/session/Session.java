@@ -314,15 +314,17 @@ public final class Session {
         try {
             var response = new InstallWait(client, budget, console).await(target);
             if (response.getProven()) {
-                console.printMessage(
-                        "revision %d is verified on %s".formatted(revision, String.join(", ", response.getProvenByList())));
+                console.printMessage("revision %d is verified on %s"
+                        .formatted(revision, String.join(", ", response.getProvenByList())));
             } else {
                 output().print(response, new VerificationView(target));
             }
             return VerificationView.exitCode(response);
         } catch (CommandFailure e) {
             // Earlier releases require a pool.
-            if (e.rejection().filter(details -> details.code() == Status.Code.INVALID_ARGUMENT).isEmpty()) {
+            if (e.rejection()
+                    .filter(details -> details.code() == Status.Code.INVALID_ARGUMENT)
+                    .isEmpty()) {
                 throw e;
             }
             console.printMessage("warning: the node's release verifies only member changes, not all of revision %d"

@@ -66,8 +66,8 @@ final class RevisionChecks {
     private boolean succeeds(SimNode observer, int pool, long revision) {
         NodeState state = observer.state();
         long generation = state.cluster().generationNumber(pool);
-        GenerationVerification result = GenerationVerifications.of(
-                state, pool, generation, world.mischief.awaited(revision), observer.now());
+        GenerationVerification result =
+                GenerationVerifications.of(state, pool, generation, world.mischief.awaited(revision), observer.now());
         if (!result.complete() || !GenerationVerifications.settled(state, pool, revision, observer.now())) {
             return false;
         }
@@ -90,8 +90,8 @@ final class RevisionChecks {
         Optional<String> mismatch = tableMismatch(flows, pool, oldest);
         if (mismatch.isEmpty()
                 && candidates.stream()
-                        .allMatch(state ->
-                                listenerMismatch(node, flows, state.model(), pool).isPresent())) {
+                        .allMatch(state -> listenerMismatch(node, flows, state.model(), pool)
+                                .isPresent())) {
             mismatch = listenerMismatch(node, flows, candidates.getFirst().model(), pool);
         }
         mismatch.ifPresent(fact -> {

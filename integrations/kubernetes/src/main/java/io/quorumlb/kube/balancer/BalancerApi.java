@@ -163,9 +163,8 @@ public final class BalancerApi {
             return Optional.empty();
         }
         if (response.getProvenByCount() <= response.getMissingCount()) {
-            return Optional.of(
-                    "no majority of the quorumlb nodes has installed pool %s yet: see 'lbctl cluster status'"
-                            .formatted(pool));
+            return Optional.of("no majority of the quorumlb nodes has installed pool %s yet: see 'lbctl cluster status'"
+                    .formatted(pool));
         }
         return response.getMissingList().stream()
                 .filter(MissingProof::getOwnsVip)

@@ -18,7 +18,8 @@ class VerificationRuleTest {
 
     @Test
     void majoritySufficesOnlyIfItIncludesTheOwnerOfTheVip() {
-        assertEquals(Optional.empty(), BalancerApi.problem("web", missingN3(false).build()));
+        assertEquals(
+                Optional.empty(), BalancerApi.problem("web", missingN3(false).build()));
         assertTrue(BalancerApi.problem("web", missingN3(true).build())
                 .orElseThrow()
                 .startsWith("node n3 owns the VIP"));

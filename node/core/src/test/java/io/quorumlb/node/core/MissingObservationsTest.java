@@ -84,7 +84,11 @@ class MissingObservationsTest {
 
     private static void setAddress(NodeDriver node, String address) {
         var interfaces = new TreeMap<>(node.network.interfaces());
-        interfaces.put("dmz", new InterfaceAddress(IpAddress.parse(address), new MacAddress(0x0200_0000_5000L + node.self.value().charAt(1))));
+        interfaces.put(
+                "dmz",
+                new InterfaceAddress(
+                        IpAddress.parse(address),
+                        new MacAddress(0x0200_0000_5000L + node.self.value().charAt(1))));
         node.network = new NetworkView(interfaces, node.network.neighbours());
     }
 

@@ -147,7 +147,8 @@ class VerifiedRevisionTest {
     void revisionThatChangesNoFlowIsVerifiedWithoutWaitingForTheAudit() {
         holdAudits();
         cluster.forget();
-        cluster.log.operator(new Command.SetLabels(ObjectKind.LISTENER, "web-http", new Labels(new TreeMap<>(Map.of("a", "b")))));
+        cluster.log.operator(
+                new Command.SetLabels(ObjectKind.LISTENER, "web-http", new Labels(new TreeMap<>(Map.of("a", "b")))));
 
         cluster.until(() -> waitFor(WEB).complete(), LIMIT);
         assertEquals(List.of(), cluster.node(N2).wanted(NodeEffect.ChangeSwitch.class));
@@ -176,10 +177,13 @@ class VerifiedRevisionTest {
                 new Command.CreatePool(TestObjects.pool(0, "app", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)));
         NodeDriver n2 = cluster.node(N2);
         n2.expectsDefects = true;
-        cluster.log.bent.put(N2, state -> state.model()
-                .listener("second")
-                .map(listener -> state.withModel(withListener(state.model(), listener.withVip(IpAddress.parse("fd00::1")))))
-                .orElse(state));
+        cluster.log.bent.put(
+                N2,
+                state -> state.model()
+                        .listener("second")
+                        .map(listener -> state.withModel(
+                                withListener(state.model(), listener.withVip(IpAddress.parse("fd00::1")))))
+                        .orElse(state));
         addListener();
 
         cluster.until(() -> waitFor(OTHER_POOL).complete(), LIMIT);

@@ -102,7 +102,8 @@ public final class ProbeObstacles {
     private static String names(Model model, List<Member> members) {
         String named = members.stream()
                 .limit(NAMED)
-                .map(member -> model.pools().find(member.poolId()).map(Pool::name).orElse("") + "/" + member.name())
+                .map(member ->
+                        model.pools().find(member.poolId()).map(Pool::name).orElse("") + "/" + member.name())
                 .collect(Collectors.joining(", "));
         return members.size() > NAMED ? "%s and %d more".formatted(named, members.size() - NAMED) : named;
     }

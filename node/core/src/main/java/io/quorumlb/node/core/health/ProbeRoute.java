@@ -66,13 +66,13 @@ record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
     static boolean lacksMac(StepContext step, int memberId) {
         Model model = step.log.cluster().model();
         return model.members()
-                        .find(memberId)
-                        .filter(member -> !vips(step.log.cluster(), member).isEmpty())
-                        .flatMap(member -> model.segments()
-                                .find(member.segmentId())
-                                .filter(segment ->
-                                        VipProbePaths.mac(step, segment, member).isEmpty()))
-                        .isPresent();
+                .find(memberId)
+                .filter(member -> !vips(step.log.cluster(), member).isEmpty())
+                .flatMap(member -> model.segments()
+                        .find(member.segmentId())
+                        .filter(segment ->
+                                VipProbePaths.mac(step, segment, member).isEmpty()))
+                .isPresent();
     }
 
     private static SortedSet<IpAddress> vips(ClusterState cluster, Member member) {

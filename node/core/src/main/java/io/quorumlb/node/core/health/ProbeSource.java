@@ -45,7 +45,8 @@ sealed interface ProbeSource {
         }
         Optional<SwitchSnapshot> snapshot = step.datapath.snapshot();
         if (snapshot.isEmpty()) {
-            return new Unavailable("the switch is unavailable: " + step.datapath.dump().failure());
+            return new Unavailable(
+                    "the switch is unavailable: " + step.datapath.dump().failure());
         }
         Optional<Port> port = SwitchIntents.port(step, snapshot.get(), attachment);
         if (port.isEmpty()) {

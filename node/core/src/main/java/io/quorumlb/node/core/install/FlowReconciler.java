@@ -244,7 +244,8 @@ public final class FlowReconciler {
             QuarantineInstaller.install(step, snapshot, desired.get(), rest -> compare(step, snapshot, rest));
         } else {
             // A port or interface is missing.
-            step.datapath = step.datapath.withRevisions(step.datapath.revisions().revoked().withDesired(Optional.empty()));
+            step.datapath = step.datapath.withRevisions(
+                    step.datapath.revisions().revoked().withDesired(Optional.empty()));
         }
         step.datapath = step.datapath.withReconciledInputs(Optional.of(inputs));
     }
@@ -282,7 +283,9 @@ public final class FlowReconciler {
                 && before.reconciledInputs()
                         .map(SwitchState.ReconcileInputs::cluster)
                         .filter(last -> last.revision() < cluster.revision()
-                                && cluster.history().changedSince(last.history()).isEmpty())
+                                && cluster.history()
+                                        .changedSince(last.history())
+                                        .isEmpty())
                         .isPresent();
         if (worthComputing) {
             StepContext.Checkpoint checkpoint = step.checkpoint();

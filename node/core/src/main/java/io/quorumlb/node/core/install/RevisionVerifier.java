@@ -57,8 +57,8 @@ public final class RevisionVerifier {
 
     public static void tick(StepContext step) {
         RevisionState before = step.datapath.revisions();
-        var inputs = DecisionInputs.of(
-                before.desired(), step.datapath.comparison(), step.network.view(), step.settings);
+        var inputs =
+                DecisionInputs.of(before.desired(), step.datapath.comparison(), step.network.view(), step.settings);
         if (inputs.isSameAs(before.inputs())) {
             return;
         }
@@ -68,8 +68,8 @@ public final class RevisionVerifier {
                         .poolsDifferingFrom(desired.intent())
                         .map(pools -> omitting(desired, pools)))
                 .or(before::matched);
-        VerifiedRevision verified = matched.map(source -> verified(step, source, before.verified()))
-                .orElse(VerifiedRevision.NONE);
+        VerifiedRevision verified =
+                matched.map(source -> verified(step, source, before.verified())).orElse(VerifiedRevision.NONE);
         step.datapath = step.datapath.withRevisions(
                 before.with().matched(matched).verified(verified).inputs(inputs).build());
         step.dirty |= !verified.equals(before.verified());

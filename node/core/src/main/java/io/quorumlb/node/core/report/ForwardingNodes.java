@@ -69,7 +69,8 @@ public final class ForwardingNodes {
 
     /** Without a verified revision, as during a repair or on an earlier release, only the tables are known. */
     private SortedSet<Integer> uninstalledListeners(NodeReport report) {
-        long verified = report.datapath().revision().map(VerifiedRevision::revision).orElse(0L);
+        long verified =
+                report.datapath().revision().map(VerifiedRevision::revision).orElse(0L);
         SortedSet<Integer> ids = new TreeSet<>();
         if (verified == 0 || verified >= cluster.revision()) {
             return ids;

@@ -31,15 +31,19 @@ public final class MissingObservations {
                 .map(segment -> "no link to segment " + segment)
                 .or(() -> view.freshReport()
                         .filter(report -> report.datapath().failed())
-                        .map(report -> "the switch is unavailable: " + report.datapath().detail()));
+                        .map(report -> "the switch is unavailable: "
+                                + report.datapath().detail()));
     }
 
     /** Returns the cause for the cluster: the voters that lack the member's segment, or else this node's own cause. */
     public static Optional<String> of(NodeState state, Member member, MonotonicTime now) {
         return unattachedVoters(state, member, now)
                 .or(() -> ProbeObstacles.of(state, member, now)
-                        .filter(_ -> state.settings().voters().contains(state.settings().self()))
-                        .map(reason -> "on node %s, %s".formatted(state.settings().self(), reason)));
+                        .filter(_ -> state.settings()
+                                .voters()
+                                .contains(state.settings().self()))
+                        .map(reason ->
+                                "on node %s, %s".formatted(state.settings().self(), reason)));
     }
 
     /** Returns a message if voters lack the member's segment. The text is identical on every node. */
@@ -62,8 +66,10 @@ public final class MissingObservations {
     /** A node that has just started reports no address at all, which shows nothing. */
     private static boolean lacksLink(NodeState state, NodeId node, String segment, MonotonicTime now) {
         Optional<Set<String>> attached = node.equals(state.settings().self())
-                ? state.network().view().map(view -> PeerPathProbe.localAddresses(state.settings(), Optional.of(view))
-                        .keySet())
+                ? state.network()
+                        .view()
+                        .map(view -> PeerPathProbe.localAddresses(state.settings(), Optional.of(view))
+                                .keySet())
                 : ClusterViews.view(state, node, now)
                         .freshReport()
                         .map(NodeReport::gateways)

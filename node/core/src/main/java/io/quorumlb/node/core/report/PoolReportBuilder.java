@@ -155,7 +155,8 @@ public final class PoolReportBuilder {
                 SwitchIntents.withoutMac(SwitchIntents.served(step, table, before, new TreeMap<>()), table);
         Optional<String> unattached = missing.stream()
                 .map(ServedMember::segment)
-                .filter(segment -> !segment.isEmpty() && !state.settings().segments().containsKey(segment))
+                .filter(segment ->
+                        !segment.isEmpty() && !state.settings().segments().containsKey(segment))
                 .findFirst();
         if (unattached.isPresent()) {
             return "no link to segment " + unattached.get();

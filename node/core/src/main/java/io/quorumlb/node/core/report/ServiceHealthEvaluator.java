@@ -170,8 +170,11 @@ public final class ServiceHealthEvaluator {
         if (vip.isPresent()) {
             return List.of(
                     vip.get().state() == VipHealth.State.ANSWERED
-                            ? forwarding.uninstalled(listener).orElseGet(() -> "the owner of VIP %s has no verified slot table; see 'lbctl cluster status'"
-                                    .formatted(listener.vip()))
+                            ? forwarding
+                                    .uninstalled(listener)
+                                    .orElseGet(() ->
+                                            "the owner of VIP %s has no verified slot table; see 'lbctl cluster status'"
+                                                    .formatted(listener.vip()))
                             : vip.get().describe());
         }
         List<String> reasons = new ArrayList<>(forwarding.exportProblems(listener.vip()));

@@ -144,7 +144,9 @@ public final class ExplainHandler {
         pending.forEach((node, probes) -> {
             var view = ObserverView.newBuilder().setObserver(node.value()).setProbes(probes.join());
             NodeProbes reported = view.getProbes();
-            if (reported.getAnswered() && reported.getResultsCount() == 0 && reported.getObstacle().isEmpty()) {
+            if (reported.getAnswered()
+                    && reported.getResultsCount() == 0
+                    && reported.getObstacle().isEmpty()) {
                 // An earlier release names no obstacle.
                 MissingObservations.of(state, node, member, now).ifPresent(view.getProbesBuilder()::setObstacle);
             }
@@ -166,7 +168,10 @@ public final class ExplainHandler {
                 .setRulingDetail(
                         isHeld(ruling, plan)
                                 ? EligibilityText.held(ruling, pool)
-                                : EligibilityText.of(ruling, pool) + share(ruling) + connections(ruling) + missingVotes(ruling))
+                                : EligibilityText.of(ruling, pool)
+                                        + share(ruling)
+                                        + connections(ruling)
+                                        + missingVotes(ruling))
                 .addAllHolds(plan.holds().stream().map(ReportCodec::toWire).toList())
                 .setPenalty(penalty.points())
                 .setHeldDown(penalty.heldDown())

@@ -65,13 +65,15 @@ public final class GenerationWaitHandler {
     /** Waits for a revision on every switch, and for the pools that it affects. */
     private WaitForGenerationResponse awaitRevision(long revision, long deadline) throws InterruptedException {
         boolean _ = await(
-                state -> GenerationVerifications.ofRevision(state, revision, now()).complete(), deadline);
+                state -> GenerationVerifications.ofRevision(state, revision, now())
+                        .complete(),
+                deadline);
         NodeState last = watch.current();
         List<Pool> pools = RevisionScope.pools(last.cluster(), revision).stream()
                 .flatMap(id -> last.cluster().model().pools().find(id).stream())
                 .toList();
-        WaitForGenerationResponse result =
-                toWire(GenerationVerifications.ofRevision(last, revision, now())).build();
+        WaitForGenerationResponse result = toWire(GenerationVerifications.ofRevision(last, revision, now()))
+                .build();
         return awaitAlso(result, "pool", pools, revision, deadline);
     }
 
@@ -99,7 +101,8 @@ public final class GenerationWaitHandler {
     private WaitForGenerationResponse awaitVerified(int pool, long requested, long revision, long deadline)
             throws InterruptedException {
         long generation = requested;
-        long required = requested == 0 && revision == 0 ? watch.current().cluster().revision() : revision;
+        long required =
+                requested == 0 && revision == 0 ? watch.current().cluster().revision() : revision;
         if (requested == 0) {
             long reflected = Math.max(revision, watch.current().cluster().revision());
             if (!await(
@@ -115,7 +118,9 @@ public final class GenerationWaitHandler {
         }
         long target = generation;
         boolean _ = await(
-                state -> GenerationVerifications.of(state, pool, target, required, now()).complete(), deadline);
+                state -> GenerationVerifications.of(state, pool, target, required, now())
+                        .complete(),
+                deadline);
         NodeState last = watch.current();
         var response = toWire(GenerationVerifications.of(last, pool, target, required, now()));
         SortedSet<NodeId> owners = GenerationVerifications.vipOwners(last.cluster(), pool);

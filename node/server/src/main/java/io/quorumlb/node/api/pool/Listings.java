@@ -254,8 +254,7 @@ public final class Listings {
     }
 
     /** Returns one entry per node, including nodes that have no observation of the member yet. */
-    private static List<MemberObservation> observationsByNode(
-            NodeState state, Member member, MonotonicTime now) {
+    private static List<MemberObservation> observationsByNode(NodeState state, Member member, MonotonicTime now) {
         List<Observation> observations = new Observations(state, now).of(member.id());
         return state.settings().nodes().stream()
                 .map(node -> observations.stream()
@@ -264,7 +263,8 @@ public final class Listings {
                         .map(Listings::toWire)
                         .orElseGet(() -> MemberObservation.newBuilder()
                                 .setObserver(node.value())
-                                .setDetail(MissingObservations.of(state, node, member, now).orElse("not enough probes yet"))
+                                .setDetail(MissingObservations.of(state, node, member, now)
+                                        .orElse("not enough probes yet"))
                                 .build()))
                 .toList();
     }

@@ -28,8 +28,8 @@ public record IntentParts(
         SortedSet<Integer> fragments,
         DecisionInputs listenerInputs)
         implements IntentPartsBuilder.With {
-    static final IntentParts NONE =
-            new IntentParts(new TreeSet<>(), new TreeSet<>(), List.of(), SourceFilters.NONE, new TreeSet<>(), DecisionInputs.NOTHING);
+    static final IntentParts NONE = new IntentParts(
+            new TreeSet<>(), new TreeSet<>(), List.of(), SourceFilters.NONE, new TreeSet<>(), DecisionInputs.NOTHING);
 
     public IntentParts {
         poolsWithDeleted = Collections.unmodifiableSortedSet(poolsWithDeleted);

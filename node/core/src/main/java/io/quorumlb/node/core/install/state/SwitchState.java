@@ -164,7 +164,9 @@ public record SwitchState(
     }
 
     public SwitchState failed(String reason, MonotonicTime retryAt) {
-        return read(dump.failed(reason, retryAt), SwitchComparison.none()).withReadAgainAt(Optional.empty()).withoutRevision();
+        return read(dump.failed(reason, retryAt), SwitchComparison.none())
+                .withReadAgainAt(Optional.empty())
+                .withoutRevision();
     }
 
     public SwitchState withInstalled(IdMap<Digest> digests) {
