@@ -32,7 +32,7 @@ import picocli.CommandLine.ScopeType;
         subcommands = {
             InitCommand.class,
             JoinCommand.class,
-            SetupCommand.class,
+            SetupCommand.class, FirewallCommand.class,
             RestoreCommand.class,
             RecoverCommand.class,
             ResetCommand.class,

@@ -4,6 +4,7 @@ import io.quorumlb.node.config.ConfigurationException;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.setup.NetworkSetup;
+import io.quorumlb.node.setup.SavedRuleset;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -44,6 +45,7 @@ final class SetupCommand implements NodeCommand {
         PrintStream out = environment.out();
         NodeConfiguration configuration = ConfigurationFile.load(file);
         var setup = new NetworkSetup(configuration.network(), out);
+        SavedRuleset.copiesAtBoot().forEach(copy -> out.printf("warning: %s; delete it there%n", copy.describe()));
         if (undo) {
             requireStopped(configuration);
             out.println(setup.undo() == 0 ? "There was nothing to undo." : "Reverted the network setup.");

@@ -46,6 +46,8 @@ import io.quorumlb.node.probe.DatapathProbe;
 import io.quorumlb.node.probe.NeighbourOverflow;
 import io.quorumlb.node.probe.Prober;
 import io.quorumlb.node.setup.NetworkReconciler;
+import io.quorumlb.node.doctor.SavedRulesetFindings;
+import io.quorumlb.node.setup.SavedRuleset;
 import io.quorumlb.node.shell.EffectPerformer;
 import io.quorumlb.node.telemetry.NodeMeters;
 import io.quorumlb.ovs.flow.DatapathType;
@@ -255,7 +257,7 @@ public final class Node {
         });
         Supplier<Examination> examiner = () -> ConnectionTableFindings.extend(
                 MembershipFindings.extend(
-                        KernelLimitFindings.extend(doctor.examine(), limits.statuses()),
+                        examineHost(doctor, limits),
                         controller.state(),
                         log.members(),
                         controller.now()),
@@ -305,6 +307,11 @@ public final class Node {
                 service.onStep(controller.now(), controller.state());
             });
         }
+    }
+
+    private static Examination examineHost(Doctor doctor, KernelLimits limits) {
+        return SavedRulesetFindings.extend(
+                KernelLimitFindings.extend(doctor.examine(), limits.statuses()), SavedRuleset.copiesAtBoot());
     }
 
     private SlotMarks slotMarks() {

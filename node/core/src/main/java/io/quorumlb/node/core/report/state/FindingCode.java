@@ -349,6 +349,13 @@ public enum FindingCode {
                     + " no entry can break.",
             "On the kernel datapath, raise net.netfilter.nf_conntrack_max. Otherwise shorten the pools' idle timeouts or"
                     + " limit the listeners' connection rates; see [capacity](../configuration/conntrack.md#capacity)."),
+    FIREWALL_SAVED_TABLE(
+            "firewall-saved-table",
+            Severity.WARNING,
+            "/etc/nftables.conf, or a file that it includes, has a [saved copy](../configuration/network.md#saving-the-firewall)"
+                    + " of one of the node's tables. It names interfaces that do not exist yet at boot, so"
+                    + " nftables.service can fail.",
+            "Delete the table from the file before the next reboot; 'lbnode firewall' prints the file without it."),
     KERNEL_LIMIT(
             "kernel-limit",
             Severity.WARNING,

@@ -1,0 +1,49 @@
+package io.quorumlb.node.cli;
+
+import io.quorumlb.node.setup.SavedRuleset;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Implements {@code lbnode firewall}. */
+@Command(
+        name = "firewall",
+        description = {
+            "Print an nftables ruleset without the node's own tables.",
+            "These name interfaces that do not exist yet at boot, so a saved copy can keep the whole file from loading."
+        },
+        footer = {"  nft list ruleset | lbnode firewall /dev/stdin", "  lbnode firewall --load"})
+final class FirewallCommand implements NodeCommand {
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "RULESET",
+            description = "The nftables file. Default: " + SavedRuleset.DEFAULT_FILE + ".")
+    private Path file = Path.of(SavedRuleset.DEFAULT_FILE);
+
+    @Option(
+            names = "--load",
+            description = "Load the result instead, if the file has a table of the node. The package runs this when"
+                    + " nftables.service fails.")
+    private boolean load;
+
+    @Override
+    public ExitCode run(Environment environment) throws IOException, InterruptedException {
+        SavedRuleset ruleset = SavedRuleset.read(file);
+        if (!load) {
+            ruleset.writeTo(environment.out());
+        } else if (ruleset.copies().isEmpty()) {
+            environment.out().printf("%s has no table of quorumlb; nothing was loaded.%n", file);
+        } else {
+            ruleset.load();
+            ruleset.copies()
+                    .forEach(copy -> environment
+                            .out()
+                            .printf(
+                                    "Loaded the firewall without table netdev %s; delete that table from %s.%n",
+                                    copy.table(), copy.file()));
+        }
+        return ExitCode.OK;
+    }
+}
