@@ -72,14 +72,15 @@ public record VethPair(String shared, String hostEnd, String switchEnd) {
 
     private static void disableIpv6(String end) throws LinuxException {
         Path setting = Path.of("/proc/sys/net/ipv6/conf", end, "disable_ipv6");
+        if (!Files.exists(setting)) {
+            return;
+        }
+        // IPv6 is also silent without an address, which matters once a line of sysctl.d has enabled it again.
+        LinkSettings.setGeneratesLinkLocal(end, false);
         try {
             Files.writeString(setting, "1");
         } catch (IOException _) {
-            // /proc/sys is read-only in a container and in the controller's unit. IPv6 is also silent without an
-            // address.
-            if (Files.exists(setting)) {
-                LinkSettings.setGeneratesLinkLocal(end, false);
-            }
+            // /proc/sys is read-only in a container and in the controller's unit.
         }
     }
 

@@ -13,7 +13,10 @@ import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Pool;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the scripts of {@code pool member-setup}, and runs one in a new network namespace. */
 class MemberSetupTest {
@@ -71,6 +74,26 @@ class MemberSetupTest {
     void permanentScriptInstallsAUnitWithTheSameOrder() {
         run(Forwarding.FORWARDING_UNSPECIFIED, "--forwarding direct --permanent")
                 .writesGolden("member-setup-permanent.txt");
+    }
+
+    @Test
+    void permanentTunnelSysctlsWinOverWildcards(@TempDir Path etc) throws IOException, InterruptedException {
+        String apply = "/lib/systemd/systemd-sysctl";
+        assumeTrue(inNewNamespace("ip link && test -x " + apply).waitFor() == 0, "needs namespaces and systemd");
+        String script = run(Forwarding.FORWARDING_UNSPECIFIED, "--forwarding tunnel --tunnel-key 7 --permanent")
+                .out();
+        Files.createDirectories(etc.resolve("systemd/system"));
+        Files.writeString(
+                Files.createDirectory(etc.resolve("sysctl.d")).resolve("99-sysctl.conf"),
+                "net.ipv4.conf.*.rp_filter=1\nnet.ipv4.conf.*.arp_ignore=0\nnet.ipv4.conf.all.arp_announce=0\n");
+
+        Process member = inNewNamespace("systemctl() { :; }\n" + script.replace("/etc/", etc + "/") + """
+                ip link add lbvxlan7 type veth peer name other
+                %s %s/sysctl.d/*
+                cd /proc/sys/net/ipv4/conf && cat other/rp_filter lbvxlan7/rp_filter all/arp_ignore all/arp_announce
+                """.formatted(apply, etc));
+
+        assertEquals("1\n2\n1\n2\n", new String(member.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
     }
 
     @Test

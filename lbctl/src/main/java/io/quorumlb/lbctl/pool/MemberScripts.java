@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /** Builds the shell scripts that prepare a Linux member for each forwarding mode. */
 final class MemberScripts {
-    static final String ARP_SYSCTLS = "sysctl -w net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2";
+    static final List<String> ARP_SYSCTLS =
+            List.of("net.ipv4.conf.all.arp_ignore=1", "net.ipv4.conf.all.arp_announce=2");
 
     private MemberScripts() {}
 
@@ -33,13 +34,30 @@ final class MemberScripts {
 
     /** Returns a script that installs and starts a systemd unit with the commands for direct server return. */
     static List<String> directPermanent(String pool, SortedSet<IpAddress> vips) {
-        return unit(pool, directHeader(pool, vips), directCommands(vips));
+        return unit(pool, directHeader(pool, vips), hasIpv4(vips) ? ARP_SYSCTLS : List.of(), directCommands(vips));
     }
 
-    /** Returns a script that installs and starts a systemd unit with the commands. */
-    static List<String> unit(String pool, List<String> header, List<String> commands) {
+    /** Returns the command that sets sysctls, each given as {@code KEY=VALUE}. */
+    static String sysctlCommand(List<String> sysctls) {
+        return "sysctl -w " + String.join(" ", sysctls);
+    }
+
+    /**
+     * Returns a script that installs and starts a systemd unit with the commands.
+     *
+     * @param sysctls the sysctls that the commands set. systemd applies sysctl.d again for each new interface and after
+     *     package upgrades, so they also go into a file there: its keys win over wildcards, and its name sorts last
+     */
+    static List<String> unit(String pool, List<String> header, List<String> sysctls, List<String> commands) {
         String unit = "quorumlb-member-%s.service".formatted(pool);
         List<String> lines = new ArrayList<>(header);
+        if (!sysctls.isEmpty()) {
+            lines.add("mkdir -p /etc/sysctl.d");
+            lines.add("cat > /etc/sysctl.d/zz-quorumlb-member-%s.conf <<'END'".formatted(pool));
+            // The minus sign ignores an interface that does not exist yet.
+            sysctls.forEach(sysctl -> lines.add("-" + sysctl));
+            lines.add("END");
+        }
         lines.addAll(List.of(
                 "cat > /etc/systemd/system/%s <<'END'".formatted(unit),
                 "[Unit]",
@@ -75,7 +93,7 @@ final class MemberScripts {
     /** IPv6 needs no sysctl: Linux answers solicitations only for addresses of the receiving interface. */
     private static List<String> directCommands(SortedSet<IpAddress> vips) {
         return Stream.concat(
-                        hasIpv4(vips) ? Stream.of(ARP_SYSCTLS) : Stream.empty(),
+                        hasIpv4(vips) ? Stream.of(sysctlCommand(ARP_SYSCTLS)) : Stream.empty(),
                         vips.stream()
                                 .map(vip -> "ip address replace %s/%d dev lo"
                                         .formatted(vip, vip.bytes().length * Byte.SIZE)))

@@ -22,12 +22,18 @@ import java.util.stream.Collectors;
 record TunnelScripts(String pool, Tunnel tunnel, List<IpAddress> sources) {
     /** Returns the commands for a member, which last until the next reboot. They can be repeated. */
     List<String> member(SortedSet<IpAddress> vips) {
-        return MemberScripts.script(header(), commands(vips));
+        List<String> commands = new ArrayList<>(createDevice());
+        // udev applies sysctl.d to a new interface, which must not happen after our sysctls.
+        commands.add("{ udevadm settle --timeout=10 2> /dev/null || true; }");
+        commands.addAll(configure(vips));
+        return MemberScripts.script(header(), commands);
     }
 
     /** Returns a script that installs and starts a systemd unit with the same commands. */
     List<String> permanent(SortedSet<IpAddress> vips) {
-        return MemberScripts.unit(pool, header(), commands(vips));
+        List<String> commands = new ArrayList<>(createDevice());
+        commands.addAll(configure(vips));
+        return MemberScripts.unit(pool, header(), sysctls(vips), commands);
     }
 
     private List<String> header() {
@@ -45,23 +51,36 @@ record TunnelScripts(String pool, Tunnel tunnel, List<IpAddress> sources) {
     }
 
     /** The loose reverse path filter overrides a strict one for all interfaces, but needs an address on the interface. */
-    private List<String> commands(SortedSet<IpAddress> vips) {
-        String device = "lb" + tunnel.type().label() + tunnel.key();
+    private List<String> sysctls(SortedSet<IpAddress> vips) {
+        List<String> sysctls = new ArrayList<>(MemberScripts.ARP_SYSCTLS);
+        sysctls.add("net.ipv4.conf.%s.rp_filter=2".formatted(device()));
+        return MemberScripts.hasIpv4(vips) ? sysctls : List.of();
+    }
+
+    private String device() {
+        return "lb" + tunnel.type().label() + tunnel.key();
+    }
+
+    private List<String> createDevice() {
         String kind = switch (tunnel.type()) {
             case VXLAN ->
                 "address %s type vxlan id %d dstport %d nolearning"
                         .formatted(Tunnel.MEMBER_MAC, tunnel.key(), Tunnel.VXLAN_PORT);
             case GRE -> "type gre key " + tunnel.key();
         };
+        return List.of(
+                "sh -c 'test -e /sys/class/net/%1$s || ip link add %1$s %2$s'".formatted(device(), kind),
+                "ip link set %s up".formatted(device()));
+    }
+
+    private List<String> configure(SortedSet<IpAddress> vips) {
         List<String> commands = new ArrayList<>();
-        commands.add("sh -c 'test -e /sys/class/net/%1$s || ip link add %1$s %2$s'".formatted(device, kind));
-        commands.add("ip link set %s up".formatted(device));
         if (MemberScripts.hasIpv4(vips)) {
-            commands.add("%s net.ipv4.conf.%s.rp_filter=2".formatted(MemberScripts.ARP_SYSCTLS, device));
+            commands.add(MemberScripts.sysctlCommand(sysctls(vips)));
         }
         vips.forEach(vip -> commands.add(
                 vip.family() == IpFamily.IPV4
-                        ? "ip address replace %s/32 dev %s".formatted(vip, device)
+                        ? "ip address replace %s/32 dev %s".formatted(vip, device())
                         : "ip address replace %s/128 dev lo".formatted(vip)));
         return commands;
     }
