@@ -87,7 +87,8 @@ class MemberSetupTest {
                 Files.createDirectory(etc.resolve("sysctl.d")).resolve("99-sysctl.conf"),
                 "net.ipv4.conf.*.rp_filter=1\nnet.ipv4.conf.*.arp_ignore=0\nnet.ipv4.conf.all.arp_announce=0\n");
 
-        Process member = inNewNamespace("systemctl() { :; }\n" + script.replace("/etc/", etc + "/") + """
+        Process member =
+                inNewNamespace("systemctl() { :; }\n" + script.replace("/etc/", etc + "/") + """
                 ip link add lbvxlan7 type veth peer name other
                 %s %s/sysctl.d/*
                 cd /proc/sys/net/ipv4/conf && cat other/rp_filter lbvxlan7/rp_filter all/arp_ignore all/arp_announce

@@ -47,7 +47,8 @@ public final class PoolMemberSetup implements SessionCommand {
 
     @Option(
             names = "--permanent",
-            description = "For a direct or tunnel pool: install a sysctl.d file and a systemd unit that repeat the setup at every boot.")
+            description =
+                    "For a direct or tunnel pool: install a sysctl.d file and a systemd unit that repeat the setup at every boot.")
     private boolean permanent;
 
     @Option(

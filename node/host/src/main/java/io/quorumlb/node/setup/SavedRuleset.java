@@ -63,7 +63,8 @@ public record SavedRuleset(String text, List<Copy> copies) {
         List<Copy> copies = new ArrayList<>();
         List<Path> chain = new ArrayList<>(including);
         chain.add(file);
-        Iterator<String> lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1).iterator();
+        Iterator<String> lines =
+                Files.readAllLines(file, StandardCharsets.ISO_8859_1).iterator();
         while (lines.hasNext()) {
             String line = lines.next();
             Matcher table = OWN_TABLE.matcher(line);

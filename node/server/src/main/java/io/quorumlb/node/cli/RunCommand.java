@@ -32,7 +32,8 @@ import picocli.CommandLine.ScopeType;
         subcommands = {
             InitCommand.class,
             JoinCommand.class,
-            SetupCommand.class, FirewallCommand.class,
+            SetupCommand.class,
+            FirewallCommand.class,
             RestoreCommand.class,
             RecoverCommand.class,
             ResetCommand.class,

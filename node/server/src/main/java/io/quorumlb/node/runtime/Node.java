@@ -37,6 +37,7 @@ import io.quorumlb.node.doctor.ConnectionTableFindings;
 import io.quorumlb.node.doctor.Doctor;
 import io.quorumlb.node.doctor.KernelLimitFindings;
 import io.quorumlb.node.doctor.MembershipFindings;
+import io.quorumlb.node.doctor.SavedRulesetFindings;
 import io.quorumlb.node.limits.KernelLimits;
 import io.quorumlb.node.peer.FormerNodes;
 import io.quorumlb.node.peer.PeerAccess;
@@ -46,7 +47,6 @@ import io.quorumlb.node.probe.DatapathProbe;
 import io.quorumlb.node.probe.NeighbourOverflow;
 import io.quorumlb.node.probe.Prober;
 import io.quorumlb.node.setup.NetworkReconciler;
-import io.quorumlb.node.doctor.SavedRulesetFindings;
 import io.quorumlb.node.setup.SavedRuleset;
 import io.quorumlb.node.shell.EffectPerformer;
 import io.quorumlb.node.telemetry.NodeMeters;
@@ -257,10 +257,7 @@ public final class Node {
         });
         Supplier<Examination> examiner = () -> ConnectionTableFindings.extend(
                 MembershipFindings.extend(
-                        examineHost(doctor, limits),
-                        controller.state(),
-                        log.members(),
-                        controller.now()),
+                        examineHost(doctor, limits), controller.state(), log.members(), controller.now()),
                 tracked.get().fullest());
         var kernel = new KernelNetwork(interfaces, configuration.sharedLinks(), limits::onGroupRejected);
         var fenced = new FencedLog(log, controller::state);

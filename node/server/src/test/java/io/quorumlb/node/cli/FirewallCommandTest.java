@@ -51,7 +51,9 @@ class FirewallCommandTest {
         try (var running = new Namespace("saved");
                 var booting = new Namespace("booting")) {
             running.connect("qlbs-lan", running, "eth0");
-            running.run("nft", "add table inet filter; add chain inet filter ssh; add rule inet filter ssh tcp dport 22 accept");
+            running.run(
+                    "nft",
+                    "add table inet filter; add chain inet filter ssh; add rule inet filter ssh tcp dport 22 accept");
             String firewall = running.run("nft", "list ruleset");
             running.call(() -> {
                 new SlotMarkRule(new TreeSet<>(List.of("qlbs-lan")), new TreeSet<>(List.of("eth0"))).load();
