@@ -22,6 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -60,7 +61,7 @@ public final class Pem {
         try {
             List<X509Certificate> certificates =
                     CertificateFactory.getInstance("X.509")
-                            .generateCertificates(new ByteArrayInputStream(file))
+                            .generateCertificates(new ByteArrayInputStream(normalized(file)))
                             .stream()
                             .map(X509Certificate.class::cast)
                             .toList();
@@ -71,6 +72,17 @@ public final class Pem {
             // Reported below.
         }
         throw new CertificateException("no readable PEM certificate found");
+    }
+
+    /** Returns PEM as the JDK needs it: without a byte order mark or indentation, and not in UTF-16. DER is unchanged. */
+    private static byte[] normalized(byte[] file) {
+        String text = TextFile.decodeLoosely(file);
+        return text.contains("-----BEGIN ")
+                ? text.lines()
+                        .map(String::strip)
+                        .collect(Collectors.joining("\n", "", "\n"))
+                        .getBytes(StandardCharsets.US_ASCII)
+                : file;
     }
 
     /** Trusts the system's CA bundle, or the JDK's default trust store if there is none. */
@@ -108,7 +120,7 @@ public final class Pem {
      * @throws GeneralSecurityException with a message that follows the file's name
      */
     public static PrivateKey key(byte[] file) throws GeneralSecurityException {
-        String text = new String(file, StandardCharsets.ISO_8859_1);
+        String text = TextFile.decodeLoosely(file);
         Matcher block = KEY.matcher(text);
         if (!block.find()) {
             throw new GeneralSecurityException(

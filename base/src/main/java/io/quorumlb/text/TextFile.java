@@ -7,6 +7,7 @@ import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
+import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -22,6 +23,9 @@ import java.util.stream.Stream;
  * Reads user-written text files in UTF-8 or UTF-16, detected from the first bytes. Some editors and shells save UTF-16.
  */
 public final class TextFile {
+    /** Stands for invalid bytes. It is a Unicode noncharacter, because U+FFFD also occurs in valid text. */
+    private static final char UNDECODABLE = '\uFDD0';
+
     /** Maximum number of directory entries to search for a similar file name. */
     private static final int SIBLINGS_MAX = 1_000;
 
@@ -42,13 +46,7 @@ public final class TextFile {
      * @param bytesMax maximum number of bytes
      */
     public static String read(InputStream in, int bytesMax) throws UnreadableFileException {
-        try {
-            return decode(bytes(in, bytesMax));
-        } catch (UnreadableFileException e) {
-            throw e;
-        } catch (IOException e) {
-            throw new UnreadableFileException("read failed: " + e.getMessage());
-        }
+        return decode(bytes(in, bytesMax));
     }
 
     /**
@@ -76,8 +74,18 @@ public final class TextFile {
         }
     }
 
-    private static byte[] bytes(InputStream in, int bytesMax) throws IOException {
-        byte[] content = in.readNBytes(bytesMax + 1);
+    /**
+     * Reads a stream to its end.
+     *
+     * @param bytesMax maximum number of bytes
+     */
+    public static byte[] bytes(InputStream in, int bytesMax) throws UnreadableFileException {
+        byte[] content;
+        try {
+            content = in.readNBytes(bytesMax + 1);
+        } catch (IOException e) {
+            throw new UnreadableFileException("read failed: " + e.getMessage());
+        }
         if (content.length > bytesMax) {
             throw new UnreadableFileException("larger than the limit of %d bytes".formatted(bytesMax));
         }
@@ -100,10 +108,33 @@ public final class TextFile {
         }
     }
 
-    /** Decodes content and replaces invalid bytes. For files in which only comments can contain non-ASCII text. */
+    /**
+     * Decodes content and replaces invalid bytes by a marker. For files with comments, which editors also
+     * save in Windows-1252 or another legacy encoding. The parser must call {@link #requireDecoded} on values.
+     */
     public static String decodeLoosely(byte[] content) {
         Encoding encoding = Encoding.of(content);
-        return new String(content, encoding.bomLength(), content.length - encoding.bomLength(), encoding.charset());
+        CharsetDecoder decoder = encoding.charset()
+                .newDecoder()
+                .onMalformedInput(CodingErrorAction.REPLACE)
+                .replaceWith(String.valueOf(UNDECODABLE));
+        CharBuffer out = CharBuffer.allocate(content.length);
+        var _ = decoder.decode(
+                ByteBuffer.wrap(content, encoding.bomLength(), content.length - encoding.bomLength()), out, true);
+        // Concatenated files have a byte order mark at the start of each part.
+        return out.flip().toString().replace("\n\uFEFF", "\n");
+    }
+
+    /**
+     * Checks a value from {@link #decodeLoosely}.
+     *
+     * @throws IllegalArgumentException if the file had invalid bytes in it
+     */
+    public static void requireDecoded(String value) {
+        if (value.indexOf(UNDECODABLE) >= 0) {
+            throw new IllegalArgumentException(
+                    "a character outside a comment is not valid UTF-8; save the file in UTF-8");
+        }
     }
 
     /** Decodes content strictly and drops the byte order mark. */
@@ -139,6 +170,9 @@ public final class TextFile {
             int third = at(content, 2);
             if (first == 0xef && second == 0xbb && third == 0xbf) {
                 return new Encoding(StandardCharsets.UTF_8, 3);
+            }
+            if (first == 0xff && second == 0xfe && third == 0 && at(content, 3) == 0) {
+                return new Encoding(StandardCharsets.UTF_32LE, 4);
             }
             if (first == 0xff && second == 0xfe) {
                 return new Encoding(StandardCharsets.UTF_16LE, 2);

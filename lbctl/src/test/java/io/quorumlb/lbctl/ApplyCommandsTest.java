@@ -307,7 +307,9 @@ class ApplyCommandsTest {
         CommandResult.at(node, "apply -f " + directory).endsWith(ExitCode.USAGE).says("is a directory");
         Path odd = directory.resolve("odd");
         Files.write(odd, new byte[] {'#', '\n', (byte) 0xfc});
-        CommandResult.at(node, "diff -f " + odd).endsWith(ExitCode.USAGE).says("line 2: byte 0xfc is not valid UTF-8");
+        CommandResult.at(node, "diff -f " + odd)
+                .endsWith(ExitCode.USAGE)
+                .says("odd:2: a character outside a comment is not valid UTF-8");
         Files.writeString(odd, "pools:\n- nam: web\n");
         CommandResult.at(node, "diff -f " + odd)
                 .endsWith(ExitCode.USAGE)

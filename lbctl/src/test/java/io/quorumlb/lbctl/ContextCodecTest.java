@@ -36,6 +36,20 @@ class ContextCodecTest {
     }
 
     @Test
+    void commentsQuotesAndIndentationDoNotChangeValues() {
+        assertEquals(TWO, ContextCodec.parse("""
+                ---
+                current: 'site'  # production
+                contexts: # all of them
+                    "site":
+                        endpoints: https://127.0.0.1:7403,[::1]:7403 # both
+                        tls-ca: '/etc/with space/ca.crt'
+                    other.lab:
+                        endpoints: "10.0.0.1:7403" # "quoted"
+                """));
+    }
+
+    @Test
     void itIsYaml() {
         assertEquals(
                 Map.of(
@@ -63,7 +77,8 @@ class ContextCodecTest {
                 "contexts:;  a:;    endpoints:| line 3: 'endpoints' has no value",
                 "contexts:;  a:;    endpoints: x;    endpoints: y| line 4: duplicate key 'endpoints'",
                 "contexts:;  a:;  a:| line 3: duplicate context 'a'",
-                "contexts:;   a:| line 2: indented by 3",
+                "contexts:;   a:;  b:| line 3: indented by 2 spaces, but the first context by 3",
+                "contexts:;\ta:| line 2: indent with spaces",
                 "~~a:| line 1: expected a context 'NAME:'",
                 "~~~~endpoints: x| line 1: 'endpoints' is outside a context",
                 "contexts:;  a:;    endpoints: \"x| line 3: expected a value without quotes",

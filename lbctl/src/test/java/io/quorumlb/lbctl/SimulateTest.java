@@ -83,6 +83,13 @@ class SimulateTest {
         assertEquals(json("maglev simulate 10.20.0.2:8080=3 10.30.0.2:8080"), json("maglev simulate --file " + file));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"10.20.0.2:8080,3,2", "\"10.20.0.2:8080\"; 3; 2;;", "10.20.0.2:8080=3/2 # B\u00fcro"})
+    void memberFileAcceptsOtherSeparators(String line, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("members"), line, Charset.forName("windows-1252"));
+        assertEquals(json("maglev simulate 10.20.0.2:8080=3/2"), json("maglev simulate --file " + file));
+    }
+
     @Test
     void membersComeFromAFile(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("members");

@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.context;
 
+import io.quorumlb.text.TextFile;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,9 +23,14 @@ public final class ContextCodec {
     /** The valid context names. */
     public static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
-    private static final Pattern LINE = Pattern.compile("( *)([A-Za-z0-9._-]+):(?: +(\\S(?:.*\\S)?))? *");
-    private static final int CONTEXT_INDENT = 2;
-    private static final int FIELD_INDENT = 4;
+    private static final Pattern LINE =
+            Pattern.compile("( *)([\"']?)([A-Za-z0-9._-]+)\\2 *:(?:[ \\t]++(.*))?", Pattern.DOTALL);
+    private static final Pattern QUOTED =
+            Pattern.compile("(?:\"([^\"]*+)\"|'((?:[^']++|'')*+)')(?:\\s++#.*)?\\s*", Pattern.DOTALL);
+    private static final Pattern COMMENT = Pattern.compile("(^|\\s)#");
+
+    /** The indentation of context names, taken from the first one; 0 before it. */
+    private int contextIndent;
 
     private Optional<String> current = Optional.empty();
     private final SortedMap<String, SortedMap<String, String>> contexts = new TreeMap<>();
@@ -43,7 +49,7 @@ public final class ContextCodec {
         int number = 0;
         for (String line : text.lines().toList()) {
             number++;
-            if (line.isBlank() || line.strip().startsWith("#")) {
+            if (line.isBlank() || line.strip().startsWith("#") || line.matches("(---|\\.\\.\\.)\\s*")) {
                 continue;
             }
             try {
@@ -63,17 +69,22 @@ public final class ContextCodec {
     private void parseLine(String line) {
         Matcher matcher = LINE.matcher(line);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("expected 'NAME:' or 'NAME: VALUE'");
+            throw new IllegalArgumentException(
+                    line.matches(" *\\t.*") ? "indent with spaces, not tabs" : "expected 'NAME:' or 'NAME: VALUE'");
         }
-        String key = matcher.group(2);
-        Optional<String> value = Optional.ofNullable(matcher.group(3));
-        switch (matcher.group(1).length()) {
-            case 0 -> parseTopLevel(key, value);
-            case CONTEXT_INDENT -> parseContext(key, value);
-            case FIELD_INDENT -> parseField(key, value);
-            default ->
-                throw new IllegalArgumentException("indented by %d spaces; expected 0, 2 or 4"
-                        .formatted(matcher.group(1).length()));
+        String key = matcher.group(3);
+        Optional<String> value = Optional.ofNullable(matcher.group(4)).flatMap(ContextCodec::scalar);
+        int indent = matcher.group(1).length();
+        if (indent == 0) {
+            parseTopLevel(key, value);
+        } else if (indent == contextIndent || (contextIndent == 0 && value.isEmpty())) {
+            contextIndent = indent;
+            parseContext(key, value);
+        } else if (indent > contextIndent) {
+            parseField(key, value);
+        } else {
+            throw new IllegalArgumentException(
+                    "indented by %d spaces, but the first context by %d; align them".formatted(indent, contextIndent));
         }
     }
 
@@ -85,7 +96,7 @@ public final class ContextCodec {
         if (!key.equals("current") || value.isEmpty() || current.isPresent()) {
             throw new IllegalArgumentException("expected 'current: NAME' (once) or 'contexts:'");
         }
-        current = value.map(ContextCodec::unquote);
+        current = value;
     }
 
     private void parseContext(String name, Optional<String> value) {
@@ -106,17 +117,28 @@ public final class ContextCodec {
             throw new IllegalArgumentException(
                     "'%s' is not one of %s".formatted(key, String.join(", ", ConnectionSettings.KEYS)));
         }
-        String text =
-                unquote(value.orElseThrow(() -> new IllegalArgumentException("'%s' has no value".formatted(key))));
+        String text = value.orElseThrow(() -> new IllegalArgumentException("'%s' has no value".formatted(key)));
         if (fields.putIfAbsent(key, text) != null) {
             throw new IllegalArgumentException("duplicate key '%s'".formatted(key));
         }
     }
 
-    /** Strips optional quotes. File and host names need no escapes. */
-    private static String unquote(String value) {
-        boolean quoted = value.length() > 1 && value.startsWith("\"") && value.endsWith("\"");
-        String text = quoted ? value.substring(1, value.length() - 1) : value;
+    /** Returns a value without its quotes and comment; empty if there is none. */
+    private static Optional<String> scalar(String written) {
+        Matcher quoted = QUOTED.matcher(written);
+        if (quoted.matches()) {
+            return Optional.of(checked(quoted.group(1) == null ? quoted.group(2).replace("''", "'") : quoted.group(1)));
+        }
+        String plain = COMMENT.split(written, 2)[0].strip();
+        if (plain.matches("['\\u2018-\\u201E].*")) {
+            throw new IllegalArgumentException("expected a value between two straight quotes, or without quotes");
+        }
+        return plain.isEmpty() ? Optional.empty() : Optional.of(checked(plain));
+    }
+
+    /** File and host names need no escapes. */
+    private static String checked(String text) {
+        TextFile.requireDecoded(text);
         if (text.isEmpty() || text.chars().anyMatch(c -> c == '"' || c == '\\' || Character.isISOControl(c))) {
             throw new IllegalArgumentException("expected a value without quotes, backslashes or control characters");
         }
@@ -135,7 +157,7 @@ public final class ContextCodec {
                     .forEach((key, value) -> text.append("    ")
                             .append(key)
                             .append(": \"")
-                            .append(unquote(value))
+                            .append(checked(value))
                             .append("\"\n"));
         });
         return text.toString();

@@ -41,7 +41,7 @@ public final class ContextFile {
             return Optional.empty();
         }
         try {
-            return Optional.of(ContextCodec.parse(TextFile.read(file, BYTES_MAX)));
+            return Optional.of(ContextCodec.parse(TextFile.decodeLoosely(TextFile.bytes(file, BYTES_MAX))));
         } catch (UnreadableFileException e) {
             throw failure(file, e.reason());
         } catch (IllegalArgumentException e) {

@@ -35,6 +35,20 @@ public record InputFile(String origin, String file) {
     }
 
     /**
+     * Returns the content of a file whose comments may be in any encoding, as {@link TextFile#decodeLoosely} does.
+     *
+     * @throws CommandFailure if the file cannot be read
+     */
+    public String commentedText(int bytesMax) {
+        try {
+            return TextFile.decodeLoosely(
+                    file.equals(STANDARD_INPUT) ? TextFile.bytes(System.in, bytesMax) : bytes(bytesMax));
+        } catch (UnreadableFileException e) {
+            throw invalid(e.reason());
+        }
+    }
+
+    /**
      * Returns the content as bytes.
      *
      * @throws CommandFailure if the file cannot be read

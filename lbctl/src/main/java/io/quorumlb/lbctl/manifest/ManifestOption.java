@@ -55,7 +55,7 @@ final class ManifestOption {
      * @throws CommandFailure with the line number, if the manifest is invalid
      */
     Site read() {
-        text = input().text(BYTES_MAX);
+        text = input().commentedText(BYTES_MAX);
         try {
             return ManifestReader.read(input().name(), text);
         } catch (ManifestException e) {

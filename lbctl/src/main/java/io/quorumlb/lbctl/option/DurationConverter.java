@@ -1,16 +1,14 @@
 package io.quorumlb.lbctl.option;
 
+import io.quorumlb.text.DurationSyntax;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses a duration: an integer followed by a unit. */
+/** Parses a {@link DurationSyntax} within limits. */
 public class DurationConverter implements ITypeConverter<Duration> {
-    private static final Pattern FORMAT = Pattern.compile("([0-9]{1,7})(ms|s|m|h|d)");
 
     private static final List<String> SHORT = List.of("ms", "s", "m");
     private static final List<String> WAITS = List.of("ms", "s", "m", "h");
@@ -24,15 +22,15 @@ public class DurationConverter implements ITypeConverter<Duration> {
     /**
      * Creates a converter.
      *
-     * @param units the allowed subset of ms, s, m, h and d
+     * @param units the units that an error suggests; without ms, the duration must be whole seconds
      * @param min the lower limit, for example 1s
      * @param max the upper limit, for example 7d
      */
     private DurationConverter(List<String> units, String min, String max) {
         this.units = units;
         this.limits = min + ".." + max;
-        this.min = parse(min);
-        this.max = parse(max);
+        this.min = DurationSyntax.parse(min).orElseThrow();
+        this.max = DurationSyntax.parse(max).orElseThrow();
     }
 
     @Override
@@ -40,12 +38,11 @@ public class DurationConverter implements ITypeConverter<Duration> {
         if (text.equals("0") && min.isZero()) {
             return min;
         }
-        Matcher matcher = FORMAT.matcher(text);
-        if (matcher.matches() && units.contains(matcher.group(2))) {
-            Duration time = parse(text);
-            if (time.compareTo(min) >= 0 && time.compareTo(max) <= 0) {
-                return time;
-            }
+        Optional<Duration> time = DurationSyntax.parse(text)
+                .filter(parsed -> parsed.compareTo(min) >= 0 && parsed.compareTo(max) <= 0)
+                .filter(parsed -> units.contains("ms") || parsed.toMillisPart() == 0);
+        if (time.isPresent()) {
+            return time.get();
         }
         throw new TypeConversionException(
                 "'%s' is not a duration in %s; expected an integer followed by %s, for example %s"
@@ -54,22 +51,6 @@ public class DurationConverter implements ITypeConverter<Duration> {
                                 limits,
                                 String.join(", ", units.subList(0, units.size() - 1)) + " or " + units.getLast(),
                                 text.matches("[1-9][0-9]?") ? text + "s" : "10s"));
-    }
-
-    private static Duration parse(String text) {
-        Matcher parts = FORMAT.matcher(text);
-        if (!parts.matches()) {
-            throw new IllegalArgumentException(text);
-        }
-        return Duration.of(
-                Long.parseLong(parts.group(1)),
-                switch (parts.group(2)) {
-                    case "ms" -> ChronoUnit.MILLIS;
-                    case "s" -> ChronoUnit.SECONDS;
-                    case "m" -> ChronoUnit.MINUTES;
-                    case "h" -> ChronoUnit.HOURS;
-                    default -> ChronoUnit.DAYS;
-                });
     }
 
     /** Parses a command timeout. */

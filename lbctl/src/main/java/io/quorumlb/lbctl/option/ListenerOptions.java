@@ -6,6 +6,7 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.Affinity;
 import io.quorumlb.proto.v1.HashFields;
 import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.text.BooleanText;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -68,14 +69,9 @@ public final class ListenerOptions {
         affinity.map(value -> EnumNames.parse(Affinity.values(), value, "--affinity"))
                 .ifPresent(listener::setAffinity);
         connectionRate.ifPresent(listener::setMaxNewConnectionsPerSecond);
-        fragments.ifPresent(value -> listener.setFragments(
-                switch (value) {
-                    case "on" -> true;
-                    case "off" -> false;
-                    default ->
-                        throw new CommandFailure(
-                                ExitCode.USAGE, "--fragments: '%s' is invalid; use on or off".formatted(value));
-                }));
+        fragments.ifPresent(value -> listener.setFragments(BooleanText.parse(value)
+                .orElseThrow(() -> new CommandFailure(
+                        ExitCode.USAGE, "--fragments: '%s' is invalid; use on or off".formatted(value)))));
         allowList.map(name -> requireList("allow-list", name)).ifPresent(listener::setAllowList);
         denyList.map(name -> requireList("deny-list", name)).ifPresent(listener::setDenyList);
         whenEmpty

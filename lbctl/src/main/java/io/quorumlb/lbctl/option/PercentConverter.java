@@ -7,7 +7,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Parses a percentage from 0 to 100, such as 50% or 50. */
 final class PercentConverter implements ITypeConverter<Integer> {
-    private static final Pattern FORMAT = Pattern.compile("(\\d{1,3})%?");
+    private static final Pattern FORMAT = Pattern.compile("(\\d{1,3})(?: ?%)?");
     private static final int MAX = 100;
 
     @Override

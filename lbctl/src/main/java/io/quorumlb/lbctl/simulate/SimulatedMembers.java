@@ -5,12 +5,16 @@ import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.text.TextFile;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Collects the members of a simulation and assigns IDs in input order. */
 final class SimulatedMembers {
     private static final char COMMENT = '#';
+    private static final Pattern FIRST_SEPARATOR = Pattern.compile("[^ ,;=]*+ *+([,;=])");
     private static final int BYTES_MAX = 8 << 20;
     private static final int GENERATED_MAX = 65_536;
     private static final int HOSTS_PER_BLOCK = 250;
@@ -55,27 +59,36 @@ final class SimulatedMembers {
     }
 
     /**
-     * Adds the members in a file. Each line is {@code ADDRESS:PORT [WEIGHT [EFFECTIVE]]}, and # starts a comment.
+     * Adds the members in a file. Each line is {@code ADDRESS:PORT [WEIGHT [EFFECTIVE]]}, also with commas or semicolons, and # starts a comment.
      *
      * @throws CommandFailure if the file is unreadable or a line is invalid
      */
     void add(InputFile file) {
         int number = 0;
-        for (String line : file.text(BYTES_MAX).lines().toList()) {
+        for (String line : file.commentedText(BYTES_MAX).lines().toList()) {
             number++;
             int comment = line.indexOf(COMMENT);
             String content = (comment < 0 ? line : line.substring(0, comment))
-                    .replace('\u00a0', ' ')
+                    .replaceAll("[\\h\"]", " ")
+                    .replaceFirst("[ ,;]++$", "")
                     .strip();
             if (!content.isEmpty()) {
                 try {
-                    add(content.split("\\s+", -1));
+                    TextFile.requireDecoded(content);
+                    add(fields(content));
                 } catch (IllegalArgumentException e) {
                     throw new CommandFailure(
                             ExitCode.USAGE, "%s:%d: %s".formatted(file.name(), number, e.getMessage()));
                 }
             }
         }
+    }
+
+    /** Splits at the separator that follows the address, so that a decimal comma in a weight is an error. */
+    private static String[] fields(String line) {
+        Matcher first = FIRST_SEPARATOR.matcher(line);
+        String separator = first.lookingAt() ? first.group(1) : " ";
+        return line.split(" *" + (separator.equals("=") ? "[=/]" : separator) + " *", -1);
     }
 
     private void add(String[] fields) {

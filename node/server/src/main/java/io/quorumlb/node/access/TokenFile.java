@@ -4,6 +4,7 @@ import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.net.PlainText;
+import io.quorumlb.text.TextFile;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -11,16 +12,18 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The token file: lines of {@code NAME ROLE SHA256}, where the third field is the token's digest in 64 hexadecimal
  * digits. A tenant's selector follows as a fourth field. The file never contains a token.
- * Empty lines and lines that start with # are ignored.
+ * A # at the start of a line or after a space starts a comment.
  */
 public final class TokenFile {
     /** The most tokens in a file. */
     static final int COUNT_MAX = 1_000;
 
+    private static final Pattern COMMENT = Pattern.compile("(^|\\s)#");
     private static final int DIGEST_BYTES = 32;
 
     private final List<Token> tokens;
@@ -56,11 +59,12 @@ public final class TokenFile {
         int number = 0;
         for (String line : text.lines().toList()) {
             number++;
-            String content = line.strip();
-            if (content.isEmpty() || content.startsWith("#")) {
+            String content = COMMENT.split(line.replace('\u00a0', ' ').strip(), 2)[0].strip();
+            if (content.isEmpty()) {
                 continue;
             }
             try {
+                TextFile.requireDecoded(content);
                 Token token = token(content);
                 if (tokens.stream().anyMatch(other -> MessageDigest.isEqual(other.digest, token.digest))) {
                     throw new IllegalArgumentException("the same token appears on an earlier line");
@@ -78,7 +82,7 @@ public final class TokenFile {
 
     private static Token token(String line) {
         String[] fields = line.split("\\s+", -1);
-        boolean tenant = fields.length > 1 && fields[1].equals(Role.TENANT.displayName());
+        boolean tenant = fields.length > 1 && fields[1].equalsIgnoreCase(Role.TENANT.displayName());
         if (fields.length != (tenant ? 4 : 3)) {
             throw new IllegalArgumentException(
                     "%d fields: expected NAME ROLE SHA256 or NAME tenant SHA256 SELECTOR, without spaces inside a field"
@@ -100,7 +104,7 @@ public final class TokenFile {
 
     private static Role role(String word) {
         for (Role role : Role.values()) {
-            if (role.displayName().equals(word)) {
+            if (role.displayName().equalsIgnoreCase(word)) {
                 return role;
             }
         }

@@ -15,7 +15,6 @@ import io.quorumlb.text.TextFile;
 import io.quorumlb.text.UnreadableFileException;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -93,8 +92,13 @@ final class RestoreCommand implements NodeCommand {
         if (file.isEmpty()) {
             return Optional.empty();
         }
-        String text = new String(bytes(file.get(), PASSPHRASE_MAX), StandardCharsets.UTF_8).strip();
-        return Optional.of(new Passphrase(text));
+        try {
+            // Decoded as by lbctl backup, which drops a byte order mark.
+            return Optional.of(
+                    new Passphrase(TextFile.read(file.get(), PASSPHRASE_MAX).strip()));
+        } catch (UnreadableFileException e) {
+            throw new IOException("%s: %s".formatted(file.get(), e.reason()), e);
+        }
     }
 
     /**

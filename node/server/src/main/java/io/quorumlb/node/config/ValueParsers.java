@@ -4,6 +4,7 @@ import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Ipv6Address;
+import io.quorumlb.text.DurationSyntax;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parsers for configuration values. Each throws an IllegalArgumentException that names the value and the limit. */
@@ -25,10 +25,9 @@ public final class ValueParsers {
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,62}");
     private static final Pattern INTERFACE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]*");
-    private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s)");
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
 
-    private static final Pattern SEPARATOR = Pattern.compile("[\\s,]+");
+    private static final Pattern SEPARATOR = Pattern.compile("[\\s\\h,;]+");
     private static final Pattern HOST_NAME = Pattern.compile("[a-z0-9_](?:[a-z0-9_.-]{0,251}[a-z0-9])?");
 
     private ValueParsers() {}
@@ -104,12 +103,12 @@ public final class ValueParsers {
         return path(text);
     }
 
-    /** Parses the lower-case name of an enum constant. */
+    /** Parses the name of an enum constant, in any case. */
     static <E extends Enum<E>> E oneOf(Class<E> type, String text) {
         List<String> known = Arrays.stream(type.getEnumConstants())
                 .map(constant -> constant.name().toLowerCase(Locale.ROOT))
                 .toList();
-        int index = known.indexOf(text);
+        int index = known.indexOf(text.toLowerCase(Locale.ROOT).replace('-', '_'));
         if (index < 0) {
             throw new IllegalArgumentException("'%s' is not one of: %s".formatted(text, String.join(", ", known)));
         }
@@ -118,12 +117,9 @@ public final class ValueParsers {
 
     /** Parses a duration such as {@code 300ms} or {@code 2s} and checks its range. */
     static Duration duration(String text, Duration min, Duration max) {
-        Matcher matcher = DURATION.matcher(text);
-        if (!matcher.matches()) {
-            throw new IllegalArgumentException("'%s' is not a duration, for example 300ms or 2s".formatted(text));
-        }
-        long number = Long.parseLong(matcher.group(1));
-        Duration duration = matcher.group(2).equals("s") ? Duration.ofSeconds(number) : Duration.ofMillis(number);
+        Duration duration = DurationSyntax.parse(text)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "'%s' is not a duration, for example 300ms or 2s".formatted(text)));
         if (duration.compareTo(min) < 0 || duration.compareTo(max) > 0) {
             throw new IllegalArgumentException(
                     "'%s' is outside %dms..%dms".formatted(text, min.toMillis(), max.toMillis()));
@@ -131,9 +127,14 @@ public final class ValueParsers {
         return duration;
     }
 
+    /** Splits a list, which may end with a separator. An empty list has one empty entry, which is invalid. */
+    private static String[] entries(String text) {
+        return SEPARATOR.split(text.strip().replaceFirst("[,;]$", "").strip(), -1);
+    }
+
     /** Parses a list of networks, separated by spaces or commas. */
     static List<IpPrefix> prefixes(String text) {
-        String[] networks = SEPARATOR.split(text.strip(), -1);
+        String[] networks = entries(text);
         if (networks.length > PREFIXES_MAX) {
             throw new IllegalArgumentException(
                     "%d networks are too many: the limit is %d".formatted(networks.length, PREFIXES_MAX));
@@ -144,7 +145,7 @@ public final class ValueParsers {
     /** Parses a list of interface addresses, separated by spaces or commas. */
     public static SortedSet<InterfacePrefix> interfaceAddresses(String text) {
         SortedSet<InterfacePrefix> addresses = new TreeSet<>();
-        for (String entry : SEPARATOR.split(text.strip(), -1)) {
+        for (String entry : entries(text)) {
             InterfacePrefix address = InterfacePrefix.parse(entry);
             if (!address.address().routable() || address.length() == 0) {
                 throw new IllegalArgumentException(
@@ -158,7 +159,7 @@ public final class ValueParsers {
     /** Parses a list of host names, separated by spaces or commas, and converts them to lower case. */
     static SortedSet<String> hostNames(String text) {
         SortedSet<String> names = new TreeSet<>();
-        for (String name : SEPARATOR.split(text.strip().toLowerCase(Locale.ROOT), -1)) {
+        for (String name : entries(text.toLowerCase(Locale.ROOT))) {
             if (!HOST_NAME.matcher(name).matches()) {
                 throw new IllegalArgumentException(
                         "'%s' is not a host name: expected for example 'lb1.example lb1'".formatted(name));

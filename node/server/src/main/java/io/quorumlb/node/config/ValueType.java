@@ -11,6 +11,7 @@ import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.PortType;
+import io.quorumlb.text.BooleanText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -55,7 +56,9 @@ record ValueType<T>(String name, String limits, Function<String, T> parser, bool
     static final ValueType<Optional<Path>> SOCKET_OR_OFF = of(
             "path",
             SOCKET.limits() + "; or `off`",
-            text -> text.equals("off") ? Optional.empty() : Optional.of(ValueParsers.socketPath(text)));
+            text -> BooleanText.parse(text).equals(Optional.of(false))
+                    ? Optional.empty()
+                    : Optional.of(ValueParsers.socketPath(text)));
     static final ValueType<Duration> ELECTION_TIMEOUT = of(
             "duration",
             "%dms..%ds, in `ms` or `s`".formatted(ELECTION_MIN.toMillis(), ELECTION_MAX.toSeconds()),
@@ -94,7 +97,7 @@ record ValueType<T>(String name, String limits, Function<String, T> parser, bool
     }
 
     private static AccessSettings open(String text) {
-        if (!text.equals("open")) {
+        if (!text.equalsIgnoreCase("open")) {
             throw new IllegalArgumentException(
                     "'%s' is invalid: expected 'open' or a section with certificate, key and clientCa".formatted(text));
         }

@@ -34,7 +34,7 @@ class TokenFileTest {
         TokenFile file =
                 TokenFile.parse("""
                 # who may look
-                dashboard viewer %s
+                dashboard Viewer %s  # Grafana
 
                   ci\toperator %s
                 """.formatted(sha256("look"), sha256("deploy").toUpperCase(java.util.Locale.ROOT)));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.backup.BackupFile;
 import io.quorumlb.backup.BackupHeader;
+import io.quorumlb.backup.Passphrase;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.ClusterState;
@@ -195,6 +196,27 @@ class DataDirCommandsTest {
 
         assertFalse(Files.exists(directory.resolve("data1")));
         assertSays(run(0, "restore", file.toString(), file("n1").toString()), "Node n1 will start");
+    }
+
+    @Test
+    void restoreDecodesThePassphraseFileAsLbctlDoes() throws Exception {
+        ClusterState state = FlatNetwork.withService("web", "192.0.2.50");
+        var header = new BackupHeader("quorumlb-site", "n1", Instant.EPOCH, 9, state.revision(), 2, List.of());
+        Path file = Files.write(
+                directory.resolve("site.backup"),
+                BackupFile.of(header, SnapshotCodec.toWire(state).toByteArray())
+                        .write(Optional.of(new Passphrase("secret"))));
+        Path passphrase = Files.writeString(directory.resolve("passphrase"), "secret\r\n", StandardCharsets.UTF_16);
+
+        assertSays(
+                run(
+                        0,
+                        "restore",
+                        "--passphrase-file",
+                        passphrase.toString(),
+                        file.toString(),
+                        file("n1").toString()),
+                "Node n1 will start");
     }
 
     @Test

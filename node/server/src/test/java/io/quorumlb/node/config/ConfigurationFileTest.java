@@ -70,6 +70,26 @@ public class ConfigurationFileTest {
     }
 
     @Test
+    void acceptsOtherSpellingsAndLegacyComments() throws Exception {
+        String typed = "---\n# B\u00fcro\n%ssocket: False\n---\n"
+                .formatted(GOOD.replace("af_xdp", "AF-XDP")
+                        .replace("300ms", "0.3 s")
+                        .replace("/24 fd00:99::/64", "/24; fd00:99::/64,"));
+        Path file = Files.writeString(directory.resolve("node.yaml"), typed, Charset.forName("windows-1252"));
+        assertEquals(ConfigurationFile.parse("node.yaml", GOOD + "socket: off"), ConfigurationFile.load(file));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1.10", "1e3", "010", "on", "no", "True"})
+    void nameIsNeverReadAsNumberOrBoolean(String name) throws Exception {
+        assertEquals(
+                name,
+                ConfigurationFile.parse("node.yaml", GOOD.replace("br-lb", name))
+                        .ovs()
+                        .bridge());
+    }
+
+    @Test
     void socketDefaultsToLbctlPath() throws Exception {
         assertEquals(
                 Optional.of(Path.of("/run/quorumlb/api.sock")),
@@ -273,8 +293,11 @@ public class ConfigurationFileTest {
                 "min: 300ms|min: 300|election.min: '300' is not a duration, for example 300ms or 2s",
                 "min: 300ms|min: 5ms|election.min: '5ms' is outside 100ms..30000ms",
                 "max: 1s|max: 300ms|election.max: 300ms must be greater than election.min (300ms)",
-                "node: n1|node: n1\\nnode: n1|line 2 is not valid YAML: Duplicate",
-                "node: n1|node: {n1|is not valid YAML: ",
+                "node: n1|node: n1\\nnode: n1|line 2: 'node' is set twice",
+                "node: n1|node: {n1|line 1: the bracket that opens here lacks a ',' or its closing '}'",
+                "data: /var|---\\ndata: /var|line 10: a second YAML document begins here",
+                "node: n1|node: {{ name }}|line 1: expected 'name: value'",
+                "cluster:|cluster:\\n\tname: a|line 3: indent with spaces, not tabs",
             })
     void eachErrorIsReported(String good, String bad, String expected) {
         assertProblem(GOOD.replace(good, bad.replace("\\n", "\n")), expected);
@@ -297,7 +320,7 @@ public class ConfigurationFileTest {
     void unreadableOrMalformedFileIsRejected() throws Exception {
         assertProblem("", "expected YAML with 'name: value' fields");
         assertProblem("- a\n", "expected YAML with 'name: value' fields");
-        assertProblem("\u0001", "is not valid YAML");
+        assertProblem("node: n1\n\u0001", "line 2: the control character U+0001 is not allowed");
         assertProblem(
                 "node: &me n1\ncluster:\n  id: *me\n",
                 "line 3: YAML aliases are not supported: replace *me with its value");
@@ -310,7 +333,7 @@ public class ConfigurationFileTest {
         Path binary = Files.write(directory.resolve("binary.yaml"), new byte[] {'a', (byte) 0xfe});
         assertTrue(assertThrows(ConfigurationException.class, () -> ConfigurationFile.load(binary))
                 .getMessage()
-                .endsWith("line 1: byte 0xfe is not valid UTF-8; save the file in UTF-8"));
+                .endsWith("line 1: a character outside a comment is not valid UTF-8; save the file in UTF-8"));
         assertTrue(assertThrows(ConfigurationException.class, () -> ConfigurationFile.load(directory))
                 .getMessage()
                 .contains("is a directory; "));

@@ -47,8 +47,7 @@ class ConfigurationFuzzTest extends FuzzTarget {
         var error = assertThrows(
                 ConfigurationException.class,
                 () -> ConfigurationFile.parse("f", "node: " + "[".repeat(600) + "]".repeat(600)));
-        assertTrue(
-                error.getMessage().contains("the file is not valid YAML: Document nesting depth"), error::getMessage);
+        assertTrue(error.getMessage().contains("line 1: values are nested more than 16 levels"), error::getMessage);
     }
 
     private static List<byte[]> examples() throws IOException {

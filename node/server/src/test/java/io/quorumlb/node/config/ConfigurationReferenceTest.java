@@ -43,7 +43,7 @@ class ConfigurationReferenceTest {
             - Without `peers`, traffic between nodes is plain text.
             - The ports must differ from each other and be the same on all nodes.
             - A list is a YAML list, or one string with spaces or commas between the values.
-            - Unknown fields, duplicate keys and YAML aliases are errors.
+            - Unknown fields, duplicate keys, YAML aliases and a second YAML document are errors.
 
             ## Fields
 

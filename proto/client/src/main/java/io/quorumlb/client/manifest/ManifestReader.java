@@ -57,7 +57,7 @@ public final class ManifestReader {
      */
     public static Site read(Path file) throws IOException {
         try {
-            return read(file.toString(), TextFile.read(file, FILE_BYTES_MAX));
+            return read(file.toString(), TextFile.decodeLoosely(TextFile.bytes(file, FILE_BYTES_MAX)));
         } catch (UnreadableFileException e) {
             throw new IOException(file + ": " + e.getMessage(), e);
         }
@@ -95,7 +95,17 @@ public final class ManifestReader {
     private void document(YamlNode root) {
         String expected = " is not a manifest: expected segments, pools, members and listeners";
         switch (root) {
-            case Mapping mapping -> fields(site, mapping, "");
+            case Mapping mapping -> {
+                long earlier = site.getRevision();
+                Map<String, Integer> lines = fields(site, mapping, "");
+                if (earlier != 0 && earlier != site.getRevision()) {
+                    errors.add(
+                            lines.getOrDefault("revision", root.line()),
+                            "revision",
+                            "%d contradicts revision %d of an earlier document: export both again, or keep only one of these lines"
+                                    .formatted(site.getRevision(), earlier));
+                }
+            }
             case Sequence _ -> errors.add(root.line(), "", "a list" + expected);
             case Scalar scalar -> {
                 if (!scalar.isNull()) {
@@ -231,7 +241,8 @@ public final class ManifestReader {
                     single(list.items().get(index), path + "[" + index + "]");
                 }
             } else {
-                errors.add(value.line(), path, "expected a list");
+                errors.add(
+                        value.line(), path, "expected a list: start each entry with '- ', or put the entries in [ ]");
             }
         }
 
@@ -306,7 +317,11 @@ public final class ManifestReader {
 
         private void nested(YamlNode value, String at) {
             if (!(value instanceof Mapping mapping)) {
-                errors.add(value.line(), at, "expected an object, as in 'name: web'" + shorthandHint());
+                String found = value instanceof Scalar scalar ? "'" + scalar.value() + "'" : "a list";
+                errors.add(
+                        value.line(),
+                        at,
+                        "expected an object with 'key: value' fields, but found " + found + shorthandHint());
                 return;
             }
             Message.Builder part = message.newBuilderForField(field);

@@ -1,20 +1,20 @@
 package io.quorumlb.client.manifest;
 
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.text.BooleanText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,13 +24,13 @@ import java.util.stream.Stream;
  */
 public final class ManifestSchema {
     private static final long UINT32_MAX = 0xffff_ffffL;
-    private static final Pattern LETTER = Pattern.compile("[a-z]");
 
     /** The reader takes every scalar as text, so {@code rack: 7} and {@code expectStatus: 200} need no quotes. */
     private static final String TEXT = "{\"type\": [\"string\", \"number\", \"boolean\", \"null\"]}";
 
     private static final String WHOLE_NUMBER =
-            "\"type\": [\"integer\", \"string\", \"null\"], \"pattern\": \"^[+]?[0-9]+$\", \"minimum\": 0";
+            "\"type\": [\"integer\", \"string\", \"null\"], \"pattern\": %s, \"minimum\": 0"
+                    .formatted(pattern(ScalarText.WHOLE_NUMBER));
 
     /** Sorted by message name, so that the output is deterministic. */
     private final Map<String, String> definitions = new TreeMap<>();
@@ -124,8 +124,7 @@ public final class ManifestSchema {
             forms.addAll(jsonForms(key.field()));
         }
         key.shorthand().ifPresent(shorthand -> {
-            forms.add("{\"type\": [\"string\", \"null\"], \"pattern\": %s}"
-                    .formatted(pattern(shorthand.pattern().pattern())));
+            forms.add(stringForm(shorthand.pattern().pattern()));
             shorthand.unquotedSchema().ifPresent(forms::add);
         });
         String single = forms.size() == 1 ? forms.getFirst() : "{\"anyOf\": [%s]}".formatted(String.join(", ", forms));
@@ -137,28 +136,29 @@ public final class ManifestSchema {
             case STRING -> List.of(TEXT);
             case UINT32 -> List.of("{%s, \"maximum\": %d}".formatted(WHOLE_NUMBER, UINT32_MAX));
             case UINT64 -> List.of("{%s}".formatted(WHOLE_NUMBER));
-            case BOOL -> List.of("{\"enum\": [true, false, \"true\", \"false\", null]}");
+            case BOOL ->
+                List.of(
+                        "{\"type\": \"boolean\"}",
+                        stringForm(ScalarText.anyCase(BooleanText.TRUE) + "|" + ScalarText.anyCase(BooleanText.FALSE)));
             case BYTES -> List.of("{\"type\": [\"string\", \"null\"], \"contentEncoding\": \"base64\"}");
-            case ENUM -> enumForms(field.getEnumType().getValues());
+            case ENUM -> enumForms(field.getEnumType());
             case MESSAGE -> List.of(reference(field.getMessageType()));
             default -> throw new IllegalStateException("unsupported manifest field type " + field.getType());
         };
     }
 
-    /** Editors offer the listed names; the pattern also admits the short names in any case, as the reader does. */
-    private static List<String> enumForms(List<EnumValueDescriptor> values) {
-        List<String> shortNames = values.stream()
-                .filter(value -> value.getNumber() != 0)
-                .map(ScalarText::shortName)
-                .toList();
-        String listed = Stream.concat(values.stream().map(EnumValueDescriptor::getName), shortNames.stream())
-                .map(word -> "\"" + word + "\"")
-                .collect(Collectors.joining(", "));
-        String anyCase = LETTER.matcher(String.join("|", shortNames).replace("-", "[-_]"))
-                .replaceAll(letter -> "[" + letter.group() + letter.group().toUpperCase(Locale.ROOT) + "]");
+    /** Editors offer the short names; the pattern also admits them in any case, and the full names. */
+    private static List<String> enumForms(EnumDescriptor type) {
+        List<String> shortNames = ScalarText.shortNames(type);
+        String fullNames =
+                type.getValues().stream().map(EnumValueDescriptor::getName).collect(Collectors.joining("|"));
         return List.of(
-                "{\"enum\": [%s]}".formatted(listed),
-                "{\"type\": [\"string\", \"null\"], \"pattern\": %s}".formatted(pattern(anyCase)));
+                "{\"enum\": [\"%s\"]}".formatted(String.join("\", \"", shortNames)),
+                stringForm(ScalarText.anyCase(shortNames) + "|" + fullNames));
+    }
+
+    private static String stringForm(String expression) {
+        return "{\"type\": [\"string\", \"null\"], \"pattern\": %s}".formatted(pattern(expression));
     }
 
     /** Returns a regular expression as a JSON string that must match the whole value. */

@@ -2,6 +2,7 @@ package io.quorumlb.client.manifest;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.quorumlb.proto.v1.EmptyPolicy;
 import io.quorumlb.proto.v1.Gateway;
 import io.quorumlb.proto.v1.HealthMonitor;
@@ -9,8 +10,11 @@ import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Segment;
+import io.quorumlb.text.DurationSyntax;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 
@@ -42,29 +46,34 @@ final class Shorthands {
     }
 
     /**
-     * Returns the duration shorthand. Zero is accepted only for fields with presence; elsewhere it would select the
-     * default.
+     * Returns the duration shorthand. Zero is accepted only where it means "none". Elsewhere it would select the default,
+     * although the author of {@code tcpIdleTimeout: 0} probably wants no timeout.
      */
     static Shorthand duration(FieldDescriptor field) {
-        var duration = new Shorthand(
-                field.hasPresence() ? "([0-9]{1,7})(ms|s|m|h)|0" : "([1-9][0-9]{0,6})(ms|s|m|h)",
-                "a duration: use an integer%s followed by ms, s, m or h, for example 2s"
-                        .formatted(field.hasPresence() ? "" : " above 0"),
-                (text, message) -> message.setField(field, ScalarText.parse(field, Long.toString(millis(text)))));
-        return field.hasPresence() ? duration.orUnquoted("{\"const\": 0}") : duration;
+        BiConsumer<Matcher, Message.Builder> setter = (text, message) ->
+                message.setField(field, ScalarText.parse(field, Long.toString(millis(field, text.group()))));
+        String units = "followed by ms, s, m, h or d, for example 2s";
+        return field.hasPresence() || field.getName().equals("affinity_timeout_millis")
+                ? new Shorthand(DurationSyntax.REGEX + "|0", "a duration: use 0, or a number " + units, setter)
+                        .orUnquoted("{\"const\": 0}")
+                : new Shorthand(
+                        "(?=.*[1-9])" + DurationSyntax.REGEX,
+                        "a duration: use a number above 0 " + units + ", or omit the key for the default",
+                        setter);
     }
 
-    private static long millis(Matcher text) {
-        if (text.group(1) == null) {
-            return 0;
+    private static long millis(FieldDescriptor field, String text) {
+        long millis = text.equals("0")
+                ? 0
+                : DurationSyntax.parse(text)
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "'%s' has a fraction of a millisecond; round it".formatted(text)))
+                        .toMillis();
+        if (field.getType() == FieldDescriptor.Type.UINT32 && millis >>> Integer.SIZE != 0) {
+            throw new IllegalArgumentException(
+                    "'%s' is too long; check the unit: no duration in a manifest may exceed 24h".formatted(text));
         }
-        return Long.parseLong(text.group(1))
-                * switch (text.group(2)) {
-                    case "ms" -> 1;
-                    case "s" -> 1_000;
-                    case "m" -> 60_000;
-                    default -> 3_600_000;
-                };
+        return millis;
     }
 
     /** Returns the shorthand for bytes given as UTF-8 text. */
@@ -107,13 +116,10 @@ final class Shorthands {
 
     private static Shorthand monitorType() {
         FieldDescriptor type = HealthMonitor.getDescriptor().findFieldByName("type");
-        String types = MonitorType.getDescriptor().getValues().stream()
-                .skip(1)
-                .map(ScalarText::shortName)
-                .collect(Collectors.joining("|"));
+        List<String> types = ScalarText.shortNames(MonitorType.getDescriptor());
         return new Shorthand(
-                types,
-                "one of " + types.replace("|", ", "),
+                ScalarText.anyCase(types),
+                "one of " + String.join(", ", types),
                 (text, pool) ->
                         ((Pool.Builder) pool).getMonitorBuilder().setField(type, ScalarText.parse(type, text.group())));
     }

@@ -1,5 +1,7 @@
 package io.quorumlb.client.manifest;
 
+import io.quorumlb.text.TextFile;
+import io.quorumlb.text.YamlProblem;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -7,8 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.common.Anchor;
@@ -28,7 +29,6 @@ final class YamlDocuments {
     private static final int DEPTH_MAX = 64;
     private static final int NODES_MAX = 1_500_000;
     private static final int CHARACTERS_MAX = 16 << 20;
-    private static final Pattern UNQUOTED_ADDRESS = Pattern.compile(": +(\\[[0-9a-fA-F:.]+]:[0-9]+)");
 
     private final Iterator<Event> events;
     private final Map<String, Anchored> anchors = new HashMap<>();
@@ -76,23 +76,17 @@ final class YamlDocuments {
                 }
             }
         } catch (MarkedYamlEngineException e) {
-            problems.accept(unquotedAddress(text, YamlProblem.of(e)));
+            problems.accept(YamlProblem.of(
+                    text, at(e.getProblemMark(), e.getProblem()), at(e.getContextMark(), e.getContext())));
         } catch (YamlEngineException | ParseAbort e) {
-            problems.accept(new YamlProblem(parser.line, String.valueOf(e.getMessage())));
+            Optional<YamlProblem> character =
+                    e instanceof ParseAbort ? Optional.empty() : YamlProblem.ofCharacters(text);
+            problems.accept(character.orElse(new YamlProblem(parser.line, String.valueOf(e.getMessage()))));
         }
     }
 
-    /**
-     * Replaces the parser's unhelpful message for an unquoted [fd00::2]:80, which is a list followed by a syntax error.
-     */
-    private static YamlProblem unquotedAddress(String text, YamlProblem problem) {
-        Matcher address = UNQUOTED_ADDRESS.matcher(
-                text.lines().skip(problem.line() - 1L).findFirst().orElse(""));
-        return address.find()
-                ? new YamlProblem(
-                        problem.line(),
-                        "a string that begins with [ must be quoted: \"%s\"".formatted(address.group(1)))
-                : problem;
+    private static YamlProblem at(Optional<Mark> mark, @Nullable String message) {
+        return new YamlProblem(mark.map(place -> place.getLine() + 1).orElse(1), String.valueOf(message));
     }
 
     private YamlNode node(Event event, int depth) {
@@ -120,10 +114,7 @@ final class YamlDocuments {
     private YamlNode build(Event start, int depth) {
         int startLine = line;
         if (start instanceof ScalarEvent scalar) {
-            scalar.getTag()
-                    .ifPresent(tag -> problems.accept(
-                            new YamlProblem(startLine, "tag %s is not supported: remove it".formatted(tag))));
-            return new YamlNode.Scalar(scalar.getValue(), scalar.isPlain(), startLine);
+            return scalar(scalar);
         }
         int column = start.getStartMark().map(Mark::getColumn).orElse(0);
         if (start.getEventId() == Event.ID.SequenceStart) {
@@ -138,6 +129,28 @@ final class YamlDocuments {
             entries.add(new YamlNode.Entry(node(event, depth + 1), node(next(), depth + 1)));
         }
         return new YamlNode.Mapping(List.copyOf(entries), startLine, column);
+    }
+
+    private YamlNode scalar(ScalarEvent event) {
+        String value = event.getValue();
+        // The field's type decides how a value is read, so the standard tags add nothing.
+        event.getTag()
+                .filter(tag -> !tag.matches("tag:yaml\\.org,2002:(str|int|bool|binary)"))
+                .ifPresent(tag -> problems.accept(new YamlProblem(
+                        line,
+                        "tag %s is not supported: remove it".formatted(tag.replace("tag:yaml.org,2002:", "!!")))));
+        if (event.isPlain() && YamlText.TYPOGRAPHIC_QUOTES.matcher(value).matches()) {
+            problems.accept(new YamlProblem(
+                    line,
+                    "%s has typographic quotes, which would be part of the value: use straight quotes"
+                            .formatted(value)));
+        }
+        try {
+            TextFile.requireDecoded(value);
+        } catch (IllegalArgumentException e) {
+            throw new ParseAbort(String.valueOf(e.getMessage()));
+        }
+        return new YamlNode.Scalar(value, event.isPlain() && event.getTag().isEmpty(), line);
     }
 
     private YamlNode resolve(String name, int depth) {

@@ -34,6 +34,9 @@ public final class YamlText {
             "[-+]?\\.(?i:inf|nan)",
             "[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}.*"));
 
+    /** A value that a word processor has quoted. The reader rejects it, unless it has straight quotes too. */
+    static final Pattern TYPOGRAPHIC_QUOTES = Pattern.compile("[\\u2018-\\u201E].*[\\u2018-\\u201E]", Pattern.DOTALL);
+
     private YamlText() {}
 
     /** Returns the YAML text, with one value per line. */
@@ -68,7 +71,8 @@ public final class YamlText {
         }
 
         private static boolean needsQuotes(String text) {
-            return NON_STRING_IN_YAML_1_1.matcher(text).matches();
+            return NON_STRING_IN_YAML_1_1.matcher(text).matches()
+                    || TYPOGRAPHIC_QUOTES.matcher(text).matches();
         }
     }
 }

@@ -31,11 +31,12 @@ final class ManifestPage {
             - A manifest is the proto3 JSON form of the message `Site`. The documents of one file are merged.
             - Keys may be in camel, snake or kebab case: `minEligible`, `min_eligible`, `min-eligible`.
             - Enum values may be short (`tcp`) or full (`PROTOCOL_TCP`).
-            - A key that ends in `Millis` takes milliseconds or a duration with a unit (`ms`, `s`, `m`, `h`). Its aliases require the unit: `interval: 2s`.
+            - A boolean is `true`, `yes`, `on`, `false`, `no` or `off`, in any case. The field's type decides, so `name: no` is a name.
+            - A key that ends in `Millis` takes milliseconds or a duration with units (`ms`, `s`, `m`, `h`, `d`), such as `1.5s` or `1h30m`. Its aliases require the unit, `interval: 2s`, and take `0` only where it turns something off.
             - Bytes are Base64. Aliases that end in `Text` take UTF-8 text, and those that end in `Hex` take hexadecimal digits.
             - A string that begins with `[` must be quoted: `address: "[fd00:20::2]:8080"`.
-            - Anchors, aliases and merge keys work within a document. Top-level keys that begin with `x-` are ignored and can hold anchors. Tags are not supported.
-            - A file may be UTF-8 or UTF-16 and at most 8 MiB. With its aliases expanded it may have 1,500,000 values, 16 MiB and 64 levels.
+            - Anchors, aliases and merge keys work within a document. Top-level keys that begin with `x-` are ignored and can hold anchors. Custom tags are not supported.
+            - A file may be UTF-8 or UTF-16, with comments in any encoding, and at most 8 MiB. With its aliases expanded it may have 1,500,000 values, 16 MiB and 64 levels.
 
             The Default column shows the value that a new object gets if the key is omitted. A dash means that the field stays unset, or that its description gives the rule.
             """;

@@ -11,10 +11,15 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Site;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -61,6 +66,18 @@ class ManifestReaderTest {
     }
 
     @Test
+    void legacyEncodingIsAcceptedOnlyInComments(@TempDir Path directory) throws IOException {
+        Charset legacy = Charset.forName("windows-1252");
+        Path file = Files.writeString(directory.resolve("a.yaml"), "# B\u00fcro \u2013 1\n" + SITE, legacy);
+        assertEquals(ManifestReader.read("f", SITE), ManifestReader.read(file));
+
+        Files.writeString(file, "pools:\n- monitor: {expectBody: 'a #gr\u00fcn'}", legacy);
+        var failure = assertThrows(ManifestException.class, () -> ManifestReader.read(file));
+        assertTrue(failure.errors().getFirst()
+                .endsWith(":2: a character outside a comment is not valid UTF-8; save the file in UTF-8"));
+    }
+
+    @Test
     void documentsAreMerged() {
         Site site = ManifestReader.read("f", "members: [{name: a}]\n---\nmembers: [{name: b}]\npools: []\n---\n");
         assertEquals(
@@ -78,7 +95,7 @@ class ManifestReaderTest {
                 "pools:~- name: web~  slotts: 5| f:3: pools[0]: unknown field 'slotts', did you mean 'slots'?",
                 "members:~- address: [fd00::2]:80  # v6| f:2: a string that begins with [ must be quoted: ",
                 "listeners:~- vip: [fd00::2]| f:2: listeners[0].vip: expected a single value; a string that begins with [ must be quoted: ",
-                "members:~- name:\u00a0a| f:2: members[0]: expected an object, as in 'name: web' (the line contains a no-break space",
+                "members:~- name:\u00a0a| f:2: members[0]: expected an object with 'key: value' fields, but found 'name:\u00a0a' (the line contains a no-break space",
                 "members:~- name: @a| f:2: a string that begins with @ must be quoted",
                 "members:~\t- name: a| f:2: indent with spaces, not tabs",
                 "members:~- name: a~    pool: web| f:3: unexpected ':': check the indentation",
@@ -97,11 +114,20 @@ class ManifestReaderTest {
                 "pools: []~pools: []| f:2: pools: is set twice",
                 "pools: web| f:1: pools: expected a list",
                 "pools:~- web| f:2: pools[0]: expected an object",
-                "listeners:~- allPorts: yes| f:2: listeners[0].allPorts: 'yes' is neither true nor false",
-                "listeners:~- protocol: tpc| f:2: listeners[0].protocol: unknown value 'tpc', valid values: PROTOCOL_UNSPECIFIED, PROTOCOL_TCP, PROTOCOL_UDP, PROTOCOL_ANY",
+                "listeners:~- allPorts: maybe| f:2: listeners[0].allPorts: 'maybe' is neither true nor false",
+                "listeners:~- protocol: tpc| f:2: listeners[0].protocol: unknown value 'tpc'; valid values: tcp, udp, any",
+                "pools:~- forwarding: snat| f:2: pools[0].forwarding: unknown value 'snat'; valid values: nat, source-nat, direct, tunnel",
+                "pools:~- monitor: {expectBody: \u201cok\u201d}| f:2: \u201cok\u201d has typographic quotes",
+                "revision: 4~---~revision: 7| f:3: revision: 7 contradicts revision 4 of an earlier document",
+                "pools: [{name: a}~members: []| f:1: the bracket that opens here lacks a ',' or its closing ']'",
+                "pools:~~- name: \u001ba| f:3: the control character U+001B is not allowed",
+                "pools:~- name: *.example| f:2: a string that begins with * or & must be quoted",
+                "pools:~- name: \"a\\d\"| f:2: a backslash between double quotes",
+                "pools:~- slots: 1.024| f:2: pools[0].slots: '1.024' is not an integer",
+                "pools:~- tcpIdleTimeout: 90d| f:2: pools[0].tcpIdleTimeout: '90d' is too long",
                 "pools:~- monitor:~    payload: '!'| f:3: pools[0].monitor.payload: '!' is not Base64",
                 "pools: *a| f:1: alias *a has no anchor",
-                "pools:~- name: !!str web| f:2: tag",
+                "pools:~- name: !vault web| f:2: tag !vault",
                 "- a| f:1: a list is not a manifest",
                 "hello| f:1: 'hello' is not a manifest",
                 "{[1]: 2}| f:1: expected a field name",

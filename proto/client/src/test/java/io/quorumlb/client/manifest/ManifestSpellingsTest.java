@@ -39,6 +39,12 @@ class ManifestSpellingsTest {
                     pools | algorithm: 2 | algorithm: HASH_ALGORITHM_V2
                     pools | algorithm: V1 | algorithm: HASH_ALGORITHM_V1
                     pools | min-eligible: "2", labels: {rack: 7} | minEligible: 2, labels: {rack: '7'}
+                    listeners | fragments: True, allPorts: NO | fragments: true
+                    listeners | fragments: on, name: on, pool: no, labels: {a: yes} | fragments: true, name: 'on', pool: 'no', labels: {a: 'yes'}
+                    pools | affinityTimeout: 0, slots: 1_024, minEligible: 2.0 | slots: 1024, minEligible: 2
+                    pools | affinity-timeout: 0s, tcpIdleTimeout: 1d, udpIdleTimeout: 1m30s | tcpIdleTimeoutMillis: 86400000, udpIdleTimeoutMillis: 90000
+                    pools | monitor: {interval: 1.5s, timeout: 250 ms} | monitor: {intervalMillis: 1500, timeoutMillis: 250}
+                    pools | monitor: HTTP | monitor: {type: MONITOR_TYPE_HTTP}
                     pools | monitor: tcp | monitor: {type: MONITOR_TYPE_TCP}
                     pools | monitor: {interval: 2s, timeout: 250ms} | monitor: {intervalMillis: 2000, timeoutMillis: 250}
                     pools | monitor: {interval_millis: 1m, probe-timeout: 1h} | monitor: {intervalMillis: 60000, timeoutMillis: 3600000}
@@ -71,8 +77,9 @@ class ManifestSpellingsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     pools: [{monitor: {interval: 2}}] | '2' is not a duration
-                    pools: [{monitor: {interval: 0s}}] | an integer above 0
-                    pools: [{monitor: {interval: 1.5s}}] | '1.5s' is not a duration
+                    pools: [{monitor: {interval: 0s}}] | a number above 0
+                    pools: [{tcpIdleTimeout: 0}] | omit the key for the default
+                    pools: [{monitor: {interval: 2w}}] | '2w' is not a duration
                     pools: [{monitor: {intervall: 1s}}] | did you mean 'interval'?
                     pools: [{monitor: {payloadHex: abc}}] | pairs of hexadecimal digits
                     pools: [{monitor: ftp}] | one of http, tcp, udp

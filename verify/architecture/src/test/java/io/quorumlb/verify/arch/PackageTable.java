@@ -388,7 +388,7 @@ final class PackageTable {
                         "ovs.flow",
                         "ovs.install",
                         "net")
-                .with(JACKSON);
+                .with(JACKSON, "org.snakeyaml.engine");
         wiring("node.runtime");
         wiring("node.cli").with("picocli", "com.google.rpc");
         shell("client", "proto.v1", "text").with(GRPC, PROTOBUF, "com.google.rpc");
