@@ -64,7 +64,7 @@ class PrefixListCommandsTest {
         ok("prefix-list add office 192.0.2.0/24");
         ok("prefix-list create blocked 192.0.2.66");
         ok("listener set private --deny-list blocked");
-        rejected("listener set private --fragments yes", "use on or off");
+        rejected("listener set private --fragments maybe", "use on or off");
         ok("listener set private --fragments on");
         traceUntil("192.0.2.9", "fragments: reassembled");
         assertShows(
@@ -88,6 +88,9 @@ class PrefixListCommandsTest {
                 StandardCharsets.UTF_16);
         ok("prefix-list create saved -f " + file);
         assertShows(ok("prefix-list show saved"), "\n\n10.0.0.0/8\n192.0.2.1/32\n203.0.113.0/24\n2001:db8::/32\n");
+
+        ok("prefix-list add saved 198.51.100.0 255.255.255.0");
+        assertShows(ok("prefix-list show saved"), "\n192.0.2.1/32\n198.51.100.0/24\n203.0.113.0/24\n");
 
         String set = "prefix-list set saved -f ";
         rejected(set + Files.writeString(file, "10.0.0.0/8\n192.0.2.7/24"), "line 2: 192.0.2.7/24 has host bits set");
