@@ -73,7 +73,8 @@ class ManifestReaderTest {
 
         Files.writeString(file, "pools:\n- monitor: {expectBody: 'a #gr\u00fcn'}", legacy);
         var failure = assertThrows(ManifestException.class, () -> ManifestReader.read(file));
-        assertTrue(failure.errors().getFirst()
+        assertTrue(failure.errors()
+                .getFirst()
                 .endsWith(":2: a character outside a comment is not valid UTF-8; save the file in UTF-8"));
     }
 
