@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.TextFormat;
@@ -83,13 +84,24 @@ class NodeMaintenanceTest {
 
     @Test
     void nodeWithoutRoutesReportsNoWithdrawal() throws TextFormat.ParseException {
-        progress(GIVEN_AWAY + "packets: 7 packets_age_millis: 9000", GIVEN_AWAY + "packets: 7");
+        progress(
+                IN + "without_bgp: true announced: true leader: 'n2' packets: 7 packets_age_millis: 9000",
+                GIVEN_AWAY + "without_bgp: true packets: 7 packets_age_millis: 9000",
+                GIVEN_AWAY + "without_bgp: true packets: 7");
         CommandResult ran = run("node maintenance on n2").endsWith(ExitCode.SUCCESS);
         assertEquals("""
             lbctl: gateways moved to n1
             lbctl: n3 is the leader
             lbctl: no traffic for 5 s
             """, ran.err());
+    }
+
+    @Test
+    void nodeWithoutRoutesReportsNoAnnouncement() throws TextFormat.ParseException {
+        progress("node: 'n2' reachable: true leader: 'n3' without_bgp: true serving: true announced: true");
+        CommandResult ran =
+                run("node maintenance off n2").endsWith(ExitCode.SUCCESS).says("ready to own VIPs");
+        assertFalse(ran.err().contains("route"), ran.err());
     }
 
     @Test

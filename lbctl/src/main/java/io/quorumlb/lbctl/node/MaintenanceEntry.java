@@ -41,7 +41,7 @@ final class MaintenanceEntry extends MaintenanceProgress {
         }
         List<String> pending = pendingSteps(response);
         if (response.getAnnounced()) {
-            sawRoutes = true;
+            sawRoutes = !response.getWithoutBgp();
         } else if (sawRoutes) {
             reportOnce("routes withdrawn");
         }
@@ -74,7 +74,7 @@ final class MaintenanceEntry extends MaintenanceProgress {
     private static List<String> pendingSteps(GetNodeMaintenanceResponse response) {
         List<String> pending = new ArrayList<>();
         if (response.getAnnounced()) {
-            pending.add("its routes are still announced");
+            pending.add(response.getWithoutBgp() ? "it still answers for VIPs" : "its routes are still announced");
         }
         gatewaysNotMoved(response)
                 .forEach(gateway -> pending.add("it still owns gateway %s in segment %s"
@@ -134,8 +134,12 @@ final class MaintenanceEntry extends MaintenanceProgress {
             pending = List.of("node %s receives no traffic counters from it; query another node with --endpoints"
                     .formatted(last.getAnsweredBy()));
         } else if (pending.isEmpty()) {
-            pending = List.of("it still receives packets from a client or router that ignores the routes;"
-                    + " 'lbctl listener stats' shows the listener");
+            pending = List.of(
+                    "it still receives packets from a client or router that %s; 'lbctl listener stats' shows the listener"
+                            .formatted(
+                                    last.getWithoutBgp()
+                                            ? "has not updated its ARP or NDP cache"
+                                            : "ignores the routes"));
         }
         return "do not restart %s yet: %s. It stays in maintenance; repeat the command to keep waiting"
                 .formatted(node, String.join("; ", pending));

@@ -29,7 +29,7 @@ final class MaintenanceExit extends MaintenanceProgress {
             return false;
         }
         if (response.getAnnounced()) {
-            reportOnce("routes announced");
+            reportOnce(response.getWithoutBgp() ? "ready to own VIPs" : "routes announced");
         }
         boolean restored = preferredGateways(response).stream().allMatch(MaintenanceExit::isWithPreferredOwner);
         reportOnce(restored ? "gateways returned" : "gateways return once the node has been healthy for 10 s");

@@ -20,8 +20,7 @@ import java.util.stream.Stream;
 
 /** The node table of the cluster status. */
 public final class NodeTable {
-    private static final List<String> HEADINGS =
-            List.of("NODE", "ROLE", ">TERM", "LEADER", ">APPLIED", "OVS", "FINGERPRINT", "ROUTE", "PEERS", "SEEN");
+    private static final int COLUMNS = 10;
     private static final long SECONDS_PER_DAY = 86_400;
     private static final int FINGERPRINT_DIGITS = 8;
 
@@ -38,14 +37,14 @@ public final class NodeTable {
 
     /** Returns the table. */
     static Table table(List<NodeStatus> nodes, Page.Width width) {
-        var rows = new NodeTable(new Table(HEADINGS.toArray(String[]::new)), width);
+        var rows = new NodeTable(new Table(headings(nodes).toArray(String[]::new)), width);
         nodes.forEach(node -> rows.table.row(rows.cells(node).toArray(Cell[]::new)));
         return rows.table;
     }
 
     /** Returns the table with each node's certificate expiry date and peer TLS mode. */
     public static Table withCertificates(List<NodeStatus> nodes, Page.Width width) {
-        Table table = new Table(Stream.concat(HEADINGS.stream(), Stream.of("CERTIFICATE UNTIL", "PEER TLS"))
+        Table table = new Table(Stream.concat(headings(nodes), Stream.of("CERTIFICATE UNTIL", "PEER TLS"))
                         .toArray(String[]::new))
                 .wideOnly("TERM", "LEADER", "APPLIED", "PEER TLS");
         var rows = new NodeTable(table, width);
@@ -53,6 +52,15 @@ public final class NodeTable {
                 Stream.concat(rows.cells(node).stream(), Stream.of(certificate(node.getReport()), peerTls(node)))
                         .toArray(Cell[]::new)));
         return table;
+    }
+
+    private static Stream<String> headings(List<NodeStatus> nodes) {
+        String traffic = nodes.stream().anyMatch(NodeTable::hasBgp) ? "ROUTE" : "FORWARDING";
+        return Stream.of("NODE", "ROLE", ">TERM", "LEADER", ">APPLIED", "OVS", "FINGERPRINT", traffic, "PEERS", "SEEN");
+    }
+
+    private static boolean hasBgp(NodeStatus node) {
+        return node.getHeard() && !node.getReport().getRoutes().getWithoutBgp();
     }
 
     /** Returns only the state for the default table, and moves any details to a note. */
@@ -68,7 +76,7 @@ public final class NodeTable {
     private List<Cell> cells(NodeStatus node) {
         Cell name = Cell.of(node.getNode());
         if (!node.getHeard()) {
-            List<Cell> blanks = Collections.nCopies(HEADINGS.size() - 3, Cell.of(""));
+            List<Cell> blanks = Collections.nCopies(COLUMNS - 3, Cell.of(""));
             return Stream.of(
                             List.of(name, Cell.of(isVoter(node) ? "" : votingRole(node))),
                             blanks,
@@ -85,7 +93,7 @@ public final class NodeTable {
                 Cell.of(report.getAppliedIndex()),
                 brief("OVS on " + node.getNode(), ovs(report.getDatapath())),
                 Cell.of(fingerprint(report.getDatapath().getFingerprint())),
-                brief("route of " + node.getNode(), route(node)),
+                brief((hasBgp(node) ? "route of " : "forwarding on ") + node.getNode(), traffic(node)),
                 Cell.of(peers(report)),
                 seen(node));
     }
@@ -188,22 +196,32 @@ public final class NodeTable {
                 .collect(Collectors.joining("/"));
     }
 
-    private static Cell route(NodeStatus node) {
+    /** Returns whether the node takes traffic. Without BGP it has no routes, and is ready to own VIPs or not. */
+    private static Cell traffic(NodeStatus node) {
         NodeReport report = node.getReport();
+        String active = hasBgp(node) ? "announced" : "ready";
         if (node.hasMaintenance()) {
             return new Cell(
-                    (report.getAnnounced() && node.getReachable() ? "announced, " : "")
+                    (report.getAnnounced() && node.getReachable() ? active + ", " : "")
                             + MaintenanceText.of(node.getMaintenance()),
                     Cell.Tone.WARNING);
         }
         if (report.getAnnounced()) {
             return report.getRoutes().getGapsCount() == 0
-                    ? Cell.of("announced")
+                    ? Cell.of(active)
                     : new Cell(
-                            "partly announced: " + report.getRoutes().getGaps(0).getReason(), Cell.Tone.BAD);
+                            "partly " + active + ": "
+                                    + report.getRoutes().getGaps(0).getReason(),
+                            Cell.Tone.BAD);
         }
         String reason = report.getNotAnnouncedReason().isEmpty() ? "" : ": " + report.getNotAnnouncedReason();
-        return new Cell("withdrawn" + reason, Cell.Tone.BAD);
+        if (hasBgp(node)) {
+            return new Cell("withdrawn" + reason, Cell.Tone.BAD);
+        }
+        // A new cluster has nothing to forward.
+        return report.getPoolsCount() == 0 && report.getDatapath().getConnected()
+                ? Cell.of("idle" + reason)
+                : new Cell("not ready" + reason, Cell.Tone.BAD);
     }
 
     private static String peers(NodeReport report) {

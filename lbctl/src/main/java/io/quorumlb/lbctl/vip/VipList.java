@@ -33,7 +33,7 @@ public final class VipList implements SessionCommand {
         if (response.getVipsCount() > 0) {
             page.table(VipTable.of(response.getVipsList()));
         } else if (node.isEmpty()) {
-            page.line("no VIP lies inside a segment; 'lbctl status' lists the VIPs that BGP announces");
+            page.line("no VIP lies inside a segment; 'lbctl status' lists all services");
         } else {
             page.line("%s owns no VIP".formatted(node));
         }

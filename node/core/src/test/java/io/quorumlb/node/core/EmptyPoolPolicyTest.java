@@ -132,7 +132,7 @@ class EmptyPoolPolicyTest {
         assertEquals(
                 1,
                 cluster.node(ClusterFixture.N2)
-                        .said("has eligible members again")
+                        .said("pool has eligible members")
                         .size());
     }
 

@@ -130,6 +130,44 @@ class SharedLinkTest {
         }
     }
 
+    private List<String> warnings() {
+        return node.wanted(NodeEffect.LogEvent.class).stream()
+                .filter(event -> event.severity() == NodeEffect.Severity.WARNING)
+                .map(NodeEffect.LogEvent::code)
+                .toList();
+    }
+
+    private void createPoolAfterStart() {
+        serve();
+        log.operator(new Command.CreatePool(TestObjects.pool(0, "api", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)
+                .withForwarding(Forwarding.SOURCE_NAT)));
+        run(2);
+    }
+
+    @Test
+    void healthyInstallLogsNoWarningAndNothingAboutRoutes() {
+        createPoolAfterStart();
+        log.operator(new Command.CreateMember(
+                "api", "lan", new Member(0, 0, 0, "m1", new MemberKey(MEMBER, 8081), 1, AdminState.ENABLED)));
+        run(40);
+
+        assertEquals(1, node.said("new pool has no eligible members yet pool=2").size());
+        assertEquals(List.of(), warnings());
+        assertEquals(
+                List.of(),
+                node.said("").stream()
+                        .filter(message -> message.matches("(?i).*(\\broutes?\\b|announc|bgp|bird).*"))
+                        .toList());
+    }
+
+    @Test
+    void newPoolThatStaysEmptyWarnsOnce() {
+        createPoolAfterStart();
+        run(40);
+
+        assertEquals(List.of("pool-empty"), warnings());
+    }
+
     private ServiceHealth service(IpAddress vip) {
         return ServiceHealthEvaluator.of(node.state(), now).stream()
                 .filter(service -> service.listener().vip().equals(vip))

@@ -26,9 +26,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The link to one peer: one connection with one outgoing gossip stream, re-established after every failure.
@@ -38,7 +37,6 @@ import org.slf4j.LoggerFactory;
  * prevents a peer that resumes from a pause from receiving the backlog as if it were fresh.
  */
 final class PeerLink implements Runnable {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
     /** The reason comes from the peer, so its length is limited. */
     private static final int REASON_MAX = 500;
@@ -53,6 +51,7 @@ final class PeerLink implements Runnable {
     private final Executor executor;
     private final LinkTimeouts timeouts;
     private final Outbox outbox;
+    private final PeerLinkLog log;
     private final LongSupplier nanoTime;
     private volatile long lastResponseNanos;
     private volatile Optional<ManagedChannel> open = Optional.empty();
@@ -66,6 +65,7 @@ final class PeerLink implements Runnable {
             Executor executor,
             LinkTimeouts timeouts,
             PeerStatistics statistics,
+            BooleanSupplier installing,
             LongSupplier nanoTime) {
         this.peer = peer;
         this.address = address;
@@ -74,6 +74,7 @@ final class PeerLink implements Runnable {
         this.executor = executor;
         this.timeouts = timeouts;
         this.outbox = new Outbox(caller, statistics, nanoTime);
+        this.log = new PeerLinkLog(LoggerFactory.getLogger(PeerLink.class), peer, address, installing, nanoTime);
         this.nanoTime = nanoTime;
     }
 
@@ -244,20 +245,7 @@ final class PeerLink implements Runnable {
     }
 
     private void transitionTo(LinkState next) {
-        LinkState before = state;
         state = next;
-        if (next.sameAs(before)) {
-            return;
-        }
-        switch (next) {
-            case LinkState.Connected _ -> LOG.info("peer connected peer={} address={}", peer, address);
-            case LinkState.Lost(String reason) ->
-                LOG.warn("peer lost peer={} address={} reason={}", peer, address, reason);
-            case LinkState.Rejected(String reason) ->
-                LOG.warn("peer rejects this node peer={} address={} reason={}", peer, address, reason);
-            case LinkState.Unknown _ -> {
-                // Only the initial state.
-            }
-        }
+        log.record(next);
     }
 }

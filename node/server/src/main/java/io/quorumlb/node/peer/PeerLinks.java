@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,8 @@ public final class PeerLinks implements AutoCloseable {
     private final LongSupplier nanoTime;
     private final LinkTimeouts timeouts;
     private volatile SortedMap<NodeId, OpenLink> links = new TreeMap<>();
+
+    private volatile BooleanSupplier installing = () -> false;
 
     private record OpenLink(InetSocketAddress address, PeerLink link, Thread thread) {}
 
@@ -75,6 +78,12 @@ public final class PeerLinks implements AutoCloseable {
         updatePeers(addresses);
     }
 
+    /** Sets the test for a cluster that has never had all its nodes. Its absent peers cause a warning much later. */
+    public PeerLinks installingWhile(BooleanSupplier test) {
+        installing = test;
+        return this;
+    }
+
     /** Opens and closes links to match the given nodes. Links whose address is unchanged stay open. */
     public synchronized void updatePeers(SortedMap<NodeId, InetSocketAddress> addresses) {
         SortedMap<NodeId, OpenLink> next = new TreeMap<>();
@@ -102,6 +111,7 @@ public final class PeerLinks implements AutoCloseable {
                 callbacks,
                 timeouts,
                 statistics,
+                () -> installing.getAsBoolean(),
                 nanoTime);
         return new OpenLink(
                 address,

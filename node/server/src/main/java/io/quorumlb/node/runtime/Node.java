@@ -5,6 +5,7 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.LogFault;
 import io.quorumlb.consensus.log.ReplicatedLog;
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.consensus.raft.ClusterBootstrap;
 import io.quorumlb.consensus.raft.RaftSettings;
@@ -181,11 +182,12 @@ public final class Node {
                         controller.peerStatistics()::recordRejection,
                         this::onLogEvent);
                 var links = new PeerLinks(
-                        settings,
-                        configuration.peerAddresses(settings.membership()),
-                        peers::channelCredentials,
-                        controller.peerStatistics(),
-                        BootTime::nanos);
+                                settings,
+                                configuration.peerAddresses(settings.membership()),
+                                peers::channelCredentials,
+                                controller.peerStatistics(),
+                                BootTime::nanos)
+                        .installingWhile(this::isInstalling);
                 var marks = slotMarks();
                 var datapath = new OvsDatapath(
                                 bridge,
@@ -480,6 +482,12 @@ public final class Node {
         } catch (LinuxException e) {
             return new ProbeAttempt.NotSent<>("cannot read the kernel's neighbour table: " + e.getMessage());
         }
+    }
+
+    /** The leader commits the first feature level when all nodes have started. */
+    private boolean isInstalling() {
+        ClusterState cluster = controller.state().cluster();
+        return cluster.featureLevel() == 0 && cluster.revision() == 0;
     }
 
     private void onLogEvent(LogEvent event) {

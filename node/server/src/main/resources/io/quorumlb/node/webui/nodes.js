@@ -1,7 +1,7 @@
 import { copy, element, lines, list, part, setText } from './dom.js';
 import { duration, enumLabel, formatTime } from './format.js';
 
-/** Renders the node table: reachability, route announcement and verified pools. */
+/** Renders the node table: reachability, readiness to forward and verified pools. */
 const rows = element('nodes', HTMLTableElement).tBodies[0];
 
 /** @param {Api.ClusterStatus} status */
@@ -33,7 +33,7 @@ function row({ node, reachable, heard, ageMillis, report, maintenance }, pools) 
     healthy: (report.announced || Boolean(maintenance)) && unverified.length + behind.length === 0 && gaps.length === 0 && report.problems.length === 0,
     reasons: [
       ...notes,
-      ...(report.announced || maintenance ? [] : [report.notAnnouncedReason || 'its routes are withdrawn']),
+      ...(report.announced || maintenance ? [] : [report.notAnnouncedReason || 'it takes no traffic']),
       ...unverified.map((pool) => unverifiedReason(report.pools.find((of) => of.poolId === pool.id), pool)),
       ...behind.map((pool) => `pool ${pool.name}: ${lagging.get(pool.id)}`),
       ...gaps,

@@ -145,7 +145,7 @@ final class PackageTable {
         coreData("memo", "time");
         coreData("report.state");
         coreData("health.state", "memo", "time");
-        coreData("raft.state", "report.state", "time");
+        coreData("raft.state", "report.state", "memo", "time");
         coreData("gateway.state", "report.state", "memo", "time");
         coreData("forwarding.state", "report.state", "memo", "time");
         coreData("gossip.state", "health.state", "install.state", "report.state", "time");

@@ -232,7 +232,17 @@ public final class RouteAnnouncement {
                 setDesired(step, Desired.WITHDRAW, vips, "no listener is configured");
             } else if (!owned.isEmpty()
                     && verified.listeners().stream().noneMatch(listener -> model.needsRoute(listener.vip()))) {
-                setDesired(step, Desired.WITHDRAW, vips, "no VIP needs a route");
+                // The reason is shown only if the node is not ready although it can forward, so in maintenance.
+                setDesired(
+                        step,
+                        Desired.WITHDRAW,
+                        vips,
+                        step.log
+                                .cluster()
+                                .nodes()
+                                .maintenance(step.settings.self())
+                                .map(Maintenance::describe)
+                                .orElse("every VIP is inside a segment"));
             } else if (step.announcement.desired() != Desired.UNDECIDED) {
                 // After a start, the previous process's routes stay while a pool is still waiting, for example for a
                 // MAC address.

@@ -77,7 +77,7 @@ public final class RaftLogFollower {
 
     private static void logChanges(StepContext step, ClusterState old, ClusterState cluster) {
         if (step.log.caughtUp()) {
-            logEmptyPools(step, old, cluster);
+            EmptyPoolLog.logChanges(step, old, cluster);
             logServiceChanges(step, old, cluster);
             logMaintenance(step, old, cluster);
             logGatewayMoves(step, old, cluster);
@@ -113,7 +113,8 @@ public final class RaftLogFollower {
                 step.logEvent(
                         Severity.WARNING,
                         "node-removed",
-                        "this node was removed from the cluster; withdrawing its routes and exiting");
+                        "this node was removed from the cluster; %s",
+                        present.bgp() ? "withdrawing its routes and exiting" : "exiting");
             }
         }
     }
@@ -158,26 +159,6 @@ public final class RaftLogFollower {
             cluster.generation(poolId)
                     .filter(generation -> generation.number() != before)
                     .ifPresent(generation -> logGeneration(step, generation));
-        }
-    }
-
-    private static void logEmptyPools(StepContext step, ClusterState old, ClusterState cluster) {
-        for (int pool : cluster.emptySince().changedSince(old.emptySince())) {
-            if (!old.empty(pool)) {
-                step.logEvent(
-                        Severity.WARNING,
-                        "pool-empty",
-                        "pool has no eligible members pool=%d generation=%d",
-                        pool,
-                        cluster.emptySince().getOrDefault(pool, 0L));
-            } else if (!cluster.empty(pool)) {
-                step.logEvent(
-                        Severity.INFO,
-                        "pool-filled",
-                        "pool has eligible members again pool=%d generation=%d",
-                        pool,
-                        cluster.generationNumber(pool));
-            }
         }
     }
 
@@ -299,6 +280,7 @@ public final class RaftLogFollower {
     }
 
     public static void tick(StepContext step) {
+        EmptyPoolLog.tick(step);
         boolean lost = barrierInFlight(step)
                 && step.now.reached(step.log.barrierRequestedAt().plus(BARRIER_TIMEOUT));
         boolean needed = step.log.barrier() == Barrier.NEEDED && step.now.reached(step.log.barrierRequestedAt());

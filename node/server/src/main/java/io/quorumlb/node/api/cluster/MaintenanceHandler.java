@@ -127,6 +127,7 @@ public final class MaintenanceHandler {
                 .ifPresent(maintenance -> response.setMaintenance(NodesCodec.toWire(node, maintenance)));
         view.record()
                 .ifPresent(record -> response.setAnnounced(record.report().announced())
+                        .setWithoutBgp(record.report().routes().withoutBgp())
                         .setNotAnnouncedReason(
                                 record.report().announced()
                                         ? gap.orElse("")

@@ -116,7 +116,11 @@ public final class Warnings {
                                 .formatted(
                                         listener.name(),
                                         listener.vip(),
-                                        vips.contains(listener.vip()) ? "" : " and withdraws the VIP"))
+                                        vips.contains(listener.vip())
+                                                ? ""
+                                                : before.model().needsRoute(listener.vip())
+                                                        ? " and withdraws the VIP"
+                                                        : " and releases the VIP"))
                 .toList();
     }
 

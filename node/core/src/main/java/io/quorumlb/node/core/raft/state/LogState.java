@@ -2,6 +2,7 @@ package io.quorumlb.node.core.raft.state;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.node.core.memo.Deadlines;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 
@@ -16,6 +17,7 @@ import java.time.Duration;
  * @param barrierRequestedAt the time of the last read barrier request, or the earliest time of the next
  * @param clock the replicated clock
  * @param health the health of the local log
+ * @param newPools for each pool that has been empty since its creation, the time from which that deserves a warning
  */
 public record LogState(
         Leadership leadership,
@@ -25,7 +27,8 @@ public record LogState(
         Barrier barrier,
         MonotonicTime barrierRequestedAt,
         ReplicatedClock clock,
-        LogHealth health) {
+        LogHealth health,
+        Deadlines newPools) {
     private static final Duration FROZEN_AFTER = Duration.ofSeconds(3);
 
     /** Whether the node has caught up since its start or its last pause. */
@@ -46,30 +49,53 @@ public record LogState(
                 Barrier.NEEDED,
                 now,
                 ReplicatedClock.initial(now),
-                LogHealth.GOOD);
+                LogHealth.GOOD,
+                Deadlines.NONE);
     }
 
     public LogState with(Leadership other, MonotonicTime now) {
         MonotonicTime since = isLeaderless() && other instanceof Leadership.Searching ? leadershipSince : now;
-        return new LogState(other, since, appliedIndex, cluster, barrier, barrierRequestedAt, clock, health);
+        return new LogState(other, since, appliedIndex, cluster, barrier, barrierRequestedAt, clock, health, newPools);
     }
 
     public LogState with(long index, ClusterState state) {
-        return new LogState(leadership, leadershipSince, index, state, barrier, barrierRequestedAt, clock, health);
+        return new LogState(
+                leadership, leadershipSince, index, state, barrier, barrierRequestedAt, clock, health, newPools);
     }
 
     public LogState with(Barrier other, MonotonicTime at) {
-        return new LogState(leadership, leadershipSince, appliedIndex, cluster, other, at, clock, health);
+        return new LogState(leadership, leadershipSince, appliedIndex, cluster, other, at, clock, health, newPools);
     }
 
     public LogState with(ReplicatedClock other) {
         return new LogState(
-                leadership, leadershipSince, appliedIndex, cluster, barrier, barrierRequestedAt, other, health);
+                leadership,
+                leadershipSince,
+                appliedIndex,
+                cluster,
+                barrier,
+                barrierRequestedAt,
+                other,
+                health,
+                newPools);
     }
 
     public LogState with(LogHealth other) {
         return new LogState(
-                leadership, leadershipSince, appliedIndex, cluster, barrier, barrierRequestedAt, clock, other);
+                leadership,
+                leadershipSince,
+                appliedIndex,
+                cluster,
+                barrier,
+                barrierRequestedAt,
+                clock,
+                other,
+                newPools);
+    }
+
+    public LogState withNewPools(Deadlines other) {
+        return new LogState(
+                leadership, leadershipSince, appliedIndex, cluster, barrier, barrierRequestedAt, clock, health, other);
     }
 
     /** Returns true if no leader is known. */

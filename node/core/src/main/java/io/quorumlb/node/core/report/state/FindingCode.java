@@ -118,7 +118,7 @@ public enum FindingCode {
             Severity.ERROR,
             "TX checksum offload is enabled on an internal port, which does not compute the checksums.",
             "Run 'ethtool -K INTERFACE tx off'. Until then outgoing packets have wrong checksums, so"
-                    + " health checks and BGP fail."),
+                    + " health checks and other connections of the host fail."),
     RECEIVE_OFFLOAD_ON(
             "receive-offload-on",
             Severity.ERROR,
