@@ -1,5 +1,6 @@
 package io.quorumlb.text;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -48,7 +49,16 @@ public record YamlProblem(int line, String message) {
         Matcher begin = INVALID_TOKEN_START.matcher(found);
         Matcher unclosed = UNCLOSED.matcher(found);
         String parsing = context.message().toLowerCase(Locale.ROOT);
-        if (address.find()) {
+        // A no-break space makes "name: value" one string, which the parser notices on the next line.
+        List<String> near = text.lines().limit(problem.line()).toList();
+        for (int line = Math.max(1, near.size() - 1); line <= near.size(); line++) {
+            if (near.get(line - 1).matches("[^#]*:\\u00a0.*")) {
+                return new YamlProblem(line, "':' must be followed by an ordinary space, not a no-break space");
+            }
+        }
+        if (begin.matches() && begin.group(1).equals("`")) {
+            return problem.as("remove the Markdown code fence, or quote a string that begins with `");
+        } else if (address.find()) {
             return problem.as("a string that begins with [ must be quoted: \"%s\"".formatted(address.group(1)));
         } else if (found.contains("(TAB)")) {
             return problem.as("indent with spaces, not tabs");

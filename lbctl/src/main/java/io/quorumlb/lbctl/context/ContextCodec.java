@@ -67,7 +67,7 @@ public final class ContextCodec {
     }
 
     private void parseLine(String line) {
-        Matcher matcher = LINE.matcher(line);
+        Matcher matcher = LINE.matcher(line.replace(":\u00a0", ": "));
         if (!matcher.matches()) {
             throw new IllegalArgumentException(
                     line.matches(" *\\t.*") ? "indent with spaces, not tabs" : "expected 'NAME:' or 'NAME: VALUE'");

@@ -1,5 +1,6 @@
 package io.quorumlb.node.peer;
 
+import org.slf4j.LoggerFactory;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;

@@ -124,6 +124,7 @@ class ManifestReaderTest {
                 "pools:~~- name: \u001ba| f:3: the control character U+001B is not allowed",
                 "pools:~- name: *.example| f:2: a string that begins with * or & must be quoted",
                 "pools:~- name: \"a\\d\"| f:2: a backslash between double quotes",
+                "pools:~- name:\u00a0a~  slots: 1| f:2: ':' must be followed by an ordinary space",
                 "pools:~- slots: 1.024| f:2: pools[0].slots: '1.024' is not an integer",
                 "pools:~- tcpIdleTimeout: 90d| f:2: pools[0].tcpIdleTimeout: '90d' is too long",
                 "pools:~- monitor:~    payload: '!'| f:3: pools[0].monitor.payload: '!' is not Base64",
