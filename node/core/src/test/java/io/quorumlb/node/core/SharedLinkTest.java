@@ -141,14 +141,13 @@ class SharedLinkTest {
         serve();
         log.operator(new Command.CreatePool(TestObjects.pool(0, "api", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)
                 .withForwarding(Forwarding.SOURCE_NAT)));
-        run(2);
+        log.operator(new Command.CreateMember(
+                "api", "lan", new Member(0, 0, 0, "m1", new MemberKey(MEMBER, 8081), 1, AdminState.ENABLED)));
     }
 
     @Test
     void healthyInstallLogsNoWarningAndNothingAboutRoutes() {
         createPoolAfterStart();
-        log.operator(new Command.CreateMember(
-                "api", "lan", new Member(0, 0, 0, "m1", new MemberKey(MEMBER, 8081), 1, AdminState.ENABLED)));
         run(40);
 
         assertEquals(1, node.said("new pool has no eligible members yet pool=2").size());
@@ -162,6 +161,7 @@ class SharedLinkTest {
 
     @Test
     void newPoolThatStaysEmptyWarnsOnce() {
+        node.answering.remove(2);
         createPoolAfterStart();
         run(40);
 
