@@ -22,9 +22,12 @@ class WithoutBgpTest {
         status.getNodesBuilder(2).getReportBuilder().setAnnounced(false).clearPools();
 
         try (var node = new FakeNode()) {
-            String out = CommandResult.at(node.answers("GetClusterStatus", status.build()), command).out();
+            String out = CommandResult.at(node.answers("GetClusterStatus", status.build()), command)
+                    .out();
 
-            assertTrue(out.matches("(?s).*FORWARDING.*\\nn1 [^\\n]*  ready.*\\nn2 [^\\n]*not ready.*\\nn3 [^\\n]*idle.*"), out);
+            assertTrue(
+                    out.matches("(?s).*FORWARDING.*\\nn1 [^\\n]*  ready.*\\nn2 [^\\n]*not ready.*\\nn3 [^\\n]*idle.*"),
+                    out);
             assertFalse(ROUTING.matcher(out).find(), out);
         }
     }

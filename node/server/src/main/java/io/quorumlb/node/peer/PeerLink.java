@@ -1,6 +1,5 @@
 package io.quorumlb.node.peer;
 
-import org.slf4j.LoggerFactory;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
@@ -29,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * The link to one peer: one connection with one outgoing gossip stream, re-established after every failure.

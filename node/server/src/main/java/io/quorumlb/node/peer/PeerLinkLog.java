@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs each state change of one link. Nodes start one after another, so a peer that has not responded yet causes a
@@ -34,7 +33,8 @@ final class PeerLinkLog {
      *
      * @param installing returns true while the cluster has never had all its nodes
      */
-    PeerLinkLog(Logger logger, NodeId peer, InetSocketAddress address, BooleanSupplier installing, LongSupplier nanoTime) {
+    PeerLinkLog(
+            Logger logger, NodeId peer, InetSocketAddress address, BooleanSupplier installing, LongSupplier nanoTime) {
         this.logger = logger;
         this.peer = peer;
         this.address = address;

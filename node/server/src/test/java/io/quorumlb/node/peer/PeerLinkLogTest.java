@@ -36,7 +36,9 @@ class PeerLinkLogTest {
     }
 
     private void refusedFor(Duration time) {
-        for (long end = nanos + time.toNanos(); nanos < end; nanos += Duration.ofSeconds(1).toNanos()) {
+        for (long end = nanos + time.toNanos();
+                nanos < end;
+                nanos += Duration.ofSeconds(1).toNanos()) {
             log.record(new LinkState.Lost("Connection refused"));
         }
     }
