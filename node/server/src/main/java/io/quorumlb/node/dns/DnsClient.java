@@ -13,10 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.DClass;
+import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
@@ -37,6 +40,21 @@ final class DnsClient {
 
     private final Duration attemptTimeout;
     private final long deadlineNanos;
+    private final Need need;
+
+    /** The servers at which TCP has failed, so that a filtered port delays only one query. */
+    private final SortedSet<MemberKey> udpOnly = new TreeSet<>();
+
+    private Optional<String> doubt = Optional.empty();
+
+    /** The part of a name's records that the caller depends on. */
+    enum Need {
+        ANY_RECORD,
+        ALL_RECORDS
+    }
+
+    /** A usable response, and the reason why it may lack records. */
+    private record Response(Message message, Optional<String> doubt) {}
 
     /**
      * The records of a name, after its aliases.
@@ -63,8 +81,9 @@ final class DnsClient {
      * @param servers tried in order; not empty
      * @param timeout the time from now within which all queries must finish
      */
-    DnsClient(List<MemberKey> servers, Duration timeout) {
+    DnsClient(List<MemberKey> servers, Duration timeout, Need need) {
         this.servers = new ArrayList<>(servers);
+        this.need = need;
         this.attemptTimeout = timeout.dividedBy((long) ATTEMPTS_PER_SERVER * DnsSource.SERVERS_MAX);
         this.deadlineNanos = System.nanoTime() + timeout.toNanos();
     }
@@ -120,6 +139,11 @@ final class DnsClient {
                 .toList();
     }
 
+    /** Returns the reason why one of the answers so far may lack records. */
+    Optional<String> doubt() {
+        return doubt;
+    }
+
     /** Follows aliases, with another query if the server has not. Records of unrelated names are ignored. */
     Answer lookup(Name name, int type) throws IOException {
         Name owner = name;
@@ -153,22 +177,75 @@ final class DnsClient {
 
     private Message query(Name name, int type) throws IOException {
         SortedMap<MemberKey, String> errors = new TreeMap<>();
+        Optional<Response> partial = Optional.empty();
         for (int attempt = 0; attempt < ATTEMPTS_PER_SERVER * servers.size(); attempt++) {
             MemberKey server = servers.getFirst();
-            var timeout = Duration.ofNanos(Math.min(attemptTimeout.toNanos(), deadlineNanos - System.nanoTime()));
             try {
-                Message response = new DnsExchange(server, timeout).query(name, type);
-                if (response.getRcode() == Rcode.NOERROR || response.getRcode() == Rcode.NXDOMAIN) {
-                    return response;
+                Response response = query(server, name, type);
+                if (response.doubt().isEmpty()) {
+                    return response.message();
                 }
-                errors.put(server, Rcode.string(response.getRcode()));
+                partial = partial.or(() -> Optional.of(response));
             } catch (IOException e) {
                 errors.put(server, DnsExchange.describe(e));
             }
             servers.add(servers.removeFirst());
         }
+        if (partial.isPresent()) {
+            doubt = doubt.or(partial.get()::doubt);
+            return partial.get().message();
+        }
         throw new IOException(errors.entrySet().stream()
                 .map(error -> "server %s: %s".formatted(error.getKey(), error.getValue()))
                 .collect(Collectors.joining(", ")));
+    }
+
+    private Response query(MemberKey server, Name name, int type) throws IOException {
+        Message overUdp = exchange(server).overUdp(name, type);
+        if (overUdp.getHeader().getFlag(Flags.TC)) {
+            try {
+                return overTcp(server, name, type);
+            } catch (IOException e) {
+                throw new IOException(
+                        "the response is too large for UDP, and TCP failed: " + DnsExchange.describe(e), e);
+            }
+        }
+        requireUsable(overUdp);
+        boolean atLimit = DnsResponses.isAtUdpLimit(overUdp);
+        if (need == Need.ANY_RECORD || !DnsResponses.deservesTcp(overUdp) || (!atLimit && udpOnly.contains(server))) {
+            return new Response(overUdp, Optional.empty());
+        }
+        try {
+            return overTcp(server, name, type);
+        } catch (IOException e) {
+            udpOnly.add(server);
+            return new Response(
+                    overUdp,
+                    Optional.of("server %s filled a UDP response, and TCP failed: %s"
+                                    .formatted(server, DnsExchange.describe(e)))
+                            .filter(_ -> atLimit));
+        }
+    }
+
+    private Response overTcp(MemberKey server, Name name, int type) throws IOException {
+        Message response = requireUsable(exchange(server).overTcp(name, type));
+        return new Response(
+                response,
+                DnsResponses.isAtTcpLimit(response)
+                        ? Optional.of("server %s filled a TCP response".formatted(server))
+                        : Optional.empty());
+    }
+
+    private static Message requireUsable(Message response) throws IOException {
+        Optional<String> failure = DnsResponses.failure(response);
+        if (failure.isPresent()) {
+            throw new IOException(failure.get());
+        }
+        return response;
+    }
+
+    private DnsExchange exchange(MemberKey server) throws IOException {
+        return new DnsExchange(
+                server, Duration.ofNanos(Math.min(attemptTimeout.toNanos(), deadlineNanos - System.nanoTime())));
     }
 }

@@ -21,10 +21,13 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 
-/** One query to one server: over UDP from a new port, and again over TCP if the response is truncated. Blocks. */
+/** One query to one server, within one timeout. Blocks. */
 final class DnsExchange {
     /** Fits the minimum IPv6 MTU, so responses are not fragmented. */
-    private static final int UDP_BYTES_MAX = 1232;
+    static final int UDP_BYTES_MAX = 1232;
+
+    /** Some servers ignore the size that a query announces. */
+    private static final int RECEIVE_BYTES_MAX = 4096;
 
     private final InetSocketAddress server;
     private final long deadlineNanos;
@@ -35,17 +38,22 @@ final class DnsExchange {
         this.deadlineNanos = System.nanoTime() + timeout.toNanos();
     }
 
-    /** Returns the complete response, whatever its response code. */
-    Message query(Name name, int type) throws IOException {
-        Message query = Message.newQuery(Record.newRecord(name, type, DClass.IN));
+    /** Queries from a new port. The response may be truncated, and have any response code. */
+    Message overUdp(Name name, int type) throws IOException {
+        Message query = newQuery(name, type);
         query.addRecord(new OPTRecord(UDP_BYTES_MAX, 0, 0), Section.ADDITIONAL);
         Message response = overUdp(query);
-        if (response.getRcode() == Rcode.FORMERR) {
-            // The server predates EDNS (RFC 6891, section 7).
-            query.removeAllRecords(Section.ADDITIONAL);
-            response = overUdp(query);
-        }
-        return response.getHeader().getFlag(Flags.TC) ? overTcp(query) : response;
+        // A server that predates EDNS responds with one of these codes (RFC 2671, section 5.3).
+        boolean withoutEdns = switch (response.getRcode()) {
+            case Rcode.FORMERR -> true;
+            case Rcode.NOTIMP, Rcode.SERVFAIL -> response.getOPT() == null;
+            default -> false;
+        };
+        return withoutEdns ? overUdp(newQuery(name, type)) : response;
+    }
+
+    private static Message newQuery(Name name, int type) {
+        return Message.newQuery(Record.newRecord(name, type, DClass.IN));
     }
 
     private Message overUdp(Message query) throws IOException {
@@ -53,7 +61,7 @@ final class DnsExchange {
             socket.connect(server);
             byte[] bytes = query.toWire();
             socket.send(new DatagramPacket(bytes, bytes.length));
-            byte[] buffer = new byte[UDP_BYTES_MAX];
+            byte[] buffer = new byte[RECEIVE_BYTES_MAX];
             while (true) {
                 var packet = new DatagramPacket(buffer, buffer.length);
                 socket.setSoTimeout(remainingMillis());
@@ -66,7 +74,9 @@ final class DnsExchange {
         }
     }
 
-    private Message overTcp(Message query) throws IOException {
+    /** Queries over a new connection. The response may have any response code. */
+    Message overTcp(Name name, int type) throws IOException {
+        Message query = newQuery(name, type);
         try (var socket = new Socket()) {
             socket.connect(server, remainingMillis());
             byte[] bytes = query.toWire();
@@ -81,8 +91,6 @@ final class DnsExchange {
                 throw new IOException("mismatched or truncated response");
             }
             return response;
-        } catch (IOException e) {
-            throw new IOException("the response is too large for UDP, and TCP failed: " + describe(e), e);
         }
     }
 

@@ -20,7 +20,7 @@ public final class HostResolver {
         try {
             return List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException _) {
-            return query(new DnsClient(DnsClient.systemServers(Path.of("/etc/resolv.conf")), limit), host);
+            return query(new DnsClient(DnsClient.systemServers(Path.of("/etc/resolv.conf")), limit, DnsClient.Need.ANY_RECORD), host);
         }
     }
 

@@ -45,7 +45,7 @@ public final class SourceResolver {
         try {
             List<MemberKey> servers =
                     source.servers().isEmpty() ? DnsClient.systemServers(RESOLV_CONF) : source.servers();
-            return new SourceResolver(new DnsClient(servers, timeout), source.family()).run(source);
+            return new SourceResolver(new DnsClient(servers, timeout, DnsClient.Need.ALL_RECORDS), source.family()).run(source);
         } catch (IOException e) {
             return new DnsResult.Failed(String.valueOf(e.getMessage()));
         }
@@ -68,7 +68,9 @@ public final class SourceResolver {
         if (targets.isEmpty()) {
             return new DnsResult.Failed(warning.isEmpty() ? "the name has no usable records" : warning);
         }
-        return new DnsResult.Resolved(targets, Duration.ofSeconds(ttlSeconds), warning);
+        return client.doubt()
+                .<DnsResult>map(doubt -> new DnsResult.Partial(targets, doubt))
+                .orElseGet(() -> new DnsResult.Resolved(targets, Duration.ofSeconds(ttlSeconds), warning));
     }
 
     /** Queries every target, because a server may omit records from the additional section without notice. */

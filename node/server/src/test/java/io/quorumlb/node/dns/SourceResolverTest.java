@@ -77,7 +77,7 @@ class SourceResolverTest {
     @Test
     void aHostNeedsAnAddressOfOneFamilyOnly() throws IOException {
         zone.serve("host-record=both.test,10.20.0.2,fd00:20::2", "host-record=six.test,fd00:20::3");
-        var client = new DnsClient(List.of(MemberKey.parse(zone.server())), GENEROUS);
+        var client = new DnsClient(List.of(MemberKey.parse(zone.server())), GENEROUS, DnsClient.Need.ANY_RECORD);
 
         assertEquals(
                 List.of(InetAddress.ofLiteral("10.20.0.2"), InetAddress.ofLiteral("fd00:20::2")),

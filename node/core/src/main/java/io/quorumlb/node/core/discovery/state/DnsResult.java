@@ -22,6 +22,17 @@ public sealed interface DnsResult {
         }
     }
 
+    /**
+     * The name has these addresses, and possibly others that the server left out.
+     *
+     * @param targets not empty
+     */
+    record Partial(SortedMap<MemberKey, DnsTarget> targets, String reason) implements DnsResult {
+        public Partial {
+            targets = Collections.unmodifiableSortedMap(new TreeMap<>(targets));
+        }
+    }
+
     /** The query failed, or the name has no usable records. The same failure always has the same reason. */
     record Failed(String reason) implements DnsResult {}
 }

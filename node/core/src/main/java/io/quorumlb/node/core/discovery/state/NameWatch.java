@@ -58,7 +58,7 @@ public record NameWatch(
     }
 
     /**
-     * Returns the state after a query. A failure restarts the hold time of every address.
+     * Returns the state after a query. A failure or a partial result restarts the hold time of every address.
      *
      * @param members the addresses of the pool's discovered members that are not removed yet
      */
@@ -68,6 +68,14 @@ public record NameWatch(
                 .build();
         return switch (result) {
             case DnsResult.Resolved resolved -> idle.merge(resolved, members, now);
+            case DnsResult.Partial(var targets, String reason) ->
+                idle.with()
+                        .listing(Optional.of(new DnsListing(
+                                listedWith(targets, members),
+                                new TreeSet<>(),
+                                reason + "; addresses may be missing, so no member is drained")))
+                        .missingSince(new TreeMap<>())
+                        .build();
             case DnsResult.Failed(String reason) ->
                 idle.with()
                         .listing(Optional.of(DnsListing.unknown(reason + "; the members stay as they are")))
@@ -76,12 +84,18 @@ public record NameWatch(
         };
     }
 
-    /** Some servers return a different subset each time, so an address stays listed for the hold time. */
-    private NameWatch merge(DnsResult.Resolved response, SortedSet<MemberKey> members, MonotonicTime now) {
+    private SortedMap<MemberKey, DnsTarget> listedWith(
+            SortedMap<MemberKey, DnsTarget> targets, SortedSet<MemberKey> members) {
         SortedMap<MemberKey, DnsTarget> listed = new TreeMap<>();
         listing.ifPresent(earlier -> listed.putAll(earlier.listed()));
         listed.keySet().retainAll(members);
-        listed.putAll(response.targets());
+        listed.putAll(targets);
+        return listed;
+    }
+
+    /** Some servers return a different subset each time, so an address stays listed for the hold time. */
+    private NameWatch merge(DnsResult.Resolved response, SortedSet<MemberKey> members, MonotonicTime now) {
+        SortedMap<MemberKey, DnsTarget> listed = listedWith(response.targets(), members);
         SortedMap<MemberKey, MonotonicTime> missing = new TreeMap<>();
         SortedSet<MemberKey> gone = new TreeSet<>();
         for (MemberKey key : members) {

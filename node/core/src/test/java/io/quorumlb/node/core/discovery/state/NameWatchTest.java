@@ -8,6 +8,7 @@ import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -60,6 +61,15 @@ class NameWatchTest {
             assertEquals(Set.of(), deliver(5 * i, response(0, i % 4 == 0 ? A : B)));
         }
         assertEquals(Set.of(A, B), watch.listing().orElseThrow().listed().keySet());
+    }
+
+    @Test
+    void partialResultAddsAddressesButRemovesNone() {
+        var partial = new DnsResult.Partial(new TreeMap<>(Map.of(A, DnsTarget.PLAIN)), "the response was full");
+        assertEquals(Set.of(), deliver(0, partial));
+        assertEquals(Set.of(), deliver(1000, partial));
+        assertEquals(Set.of(A), watch.listing().orElseThrow().listed().keySet());
+        assertEquals(Set.of(), deliver(1005, response(0, A)));
     }
 
     @Test
