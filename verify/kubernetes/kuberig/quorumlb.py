@@ -34,6 +34,11 @@ def await_installed(pool: str) -> None:
     until(f"the nodes to install pool {pool}", lambda: call("WaitForGeneration", {"pool": pool}).get("proven"))
 
 
+def await_checks() -> None:
+    """Waits for the write with which lbkube keeps a new pool's health check."""
+    until("the end of all trials", lambda: all("quorumlb.io/trial-end" not in pool.get("labels", {}) for pool in objects("pools")))
+
+
 def start_node(host: Host) -> None:
     sockets = f"/run/{host.name}"
     Path(sockets).mkdir()

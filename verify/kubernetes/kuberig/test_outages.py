@@ -51,6 +51,7 @@ class Outages(Scenario):
             after = self.service("after")
             self.served(after.vip())
             self.assertNotEqual(leader, controller.lease_holder())
+            quorumlb.await_checks()
             configuration = quorumlb.call("Export")
             controller.daemon().send(signal.SIGCONT)
             until("the old leader to exit", lambda: not controller.daemon().running())

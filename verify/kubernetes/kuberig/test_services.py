@@ -6,12 +6,13 @@ from collections import Counter
 from kuberig import kubernetes, quorumlb, traffic
 from kuberig.network import GATEWAYS, REMOTE_WORKER, SOURCES, WORKERS
 from kuberig.scenario import Scenario
-from kuberig.system import run, until
+from kuberig.system import Daemon, run, until
 from kuberig.workloads import TCP, UDP, Pod
 
 W1, W2, W3 = WORKERS
 DIRECT: dict[str, str] = {}
 SOURCE_NAT = {"forwarding": "source-nat"}
+HIDE_KUBE_PROXY = "table inet hide { chain input { type filter hook input priority 0; tcp dport 10256 reject with tcp reset; }; }\n"
 
 
 class Forwarding(Scenario):
@@ -26,6 +27,7 @@ class Forwarding(Scenario):
             pool = service.pool()
             self.assertEqual(["FORWARDING_SOURCE_NAT" if mode else "FORWARDING_DIRECT"],
                              [found["forwarding"] for found in quorumlb.objects("pools") if found["name"] == pool])
+            self.assertEqual({"Proxy" if mode else "VIP"}, {ingress["ipMode"] for ingress in service.get()["status"]["loadBalancer"]["ingress"]})
             for vip in service.addresses():
                 for kind in socket.SOCK_STREAM, socket.SOCK_DGRAM:
                     with self.subTest(policy=policy, mode=mode, vip=vip, kind=kind):
@@ -53,6 +55,20 @@ class Forwarding(Scenario):
         self.served(self.service("explicit", SOURCE_NAT, externalTrafficPolicy="Local").vip())
         reply = self.served(self.service("remote", externalTrafficPolicy="Local").vip())
         self.assertIn(reply.client, [gateway.v4 for gateway in GATEWAYS])
+
+    def test_kubelet_is_checked_if_no_node_exposes_kube_proxy(self) -> None:
+        self.pod(W1)
+        for worker in WORKERS:
+            run("nft", "-f", "-", host=worker.name, stdin=HIDE_KUBE_PROXY)
+            self.addCleanup(run, "nft", "delete table inet hide", host=worker.name)
+        # W3 stands for a dead Node.
+        for worker in W1, W2:
+            kubelet = Daemon(f"{worker.name}-kubelet")
+            kubelet.start(worker.name, "openssl", "s_server", "-quiet", "-www", "-accept", "10250", "-cert", kubernetes.CA, "-key", "apiserver.key")
+            self.addCleanup(kubelet.stop)
+        service = self.service("web")
+        until("the kubelets to pass", lambda: set(quorumlb.weights(service.pool())) == {W1.v4, W2.v4})
+        self.served(service.vip())
 
     def test_affinity_keeps_each_client_on_one_pod(self) -> None:
         pods = [self.pod(worker) for worker in (W1, W1, W2, W3)]

@@ -10,7 +10,6 @@
 
   <logger name="io.fabric8" level="WARN"/>
   <!-- These log a stack trace for every retry; the controller reports the same errors in one line. -->
-  <logger name="io.fabric8.kubernetes.client.extended.leaderelection" level="OFF"/>
   <logger name="io.fabric8.kubernetes.client.informers.impl.cache.Reflector" level="OFF"/>
   <logger name="io.fabric8.kubernetes.client.jdkhttp.JdkWebSocketImpl" level="ERROR"/>
   <root level="INFO">

@@ -72,8 +72,8 @@ final class ServiceOptions {
     @Option(
             names = "--proxy-health-port",
             paramLabel = "PORT",
-            description = "The port of kube-proxy's /healthz. Default: 10256.")
-    int proxyHealthPort = 10_256;
+            description = "Check Nodes only by kube-proxy's /healthz on this port. Default: port 10256, or the kubelet if no Node passes.")
+    Optional<Integer> proxyHealthPort = Optional.empty();
 
     @Option(
             names = "--probe-interval",

@@ -13,6 +13,7 @@ import io.quorumlb.kube.model.ServiceId;
 import io.quorumlb.kube.reconcile.Inventory;
 import java.net.HttpURLConnection;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -42,10 +43,11 @@ public final class KubeApi {
                         inventory -> inventory.removeNode(node.getMetadata().getName())));
     }
 
-    /** Starts the watches, which end with the client. */
-    public void start() {
-        services.start();
-        nodes.start();
+    /** Starts the watches, and returns their threads. An interrupt ends a watch. */
+    public List<Thread> start() {
+        return List.of(
+                Thread.ofVirtual().name("service-watch").start(services),
+                Thread.ofVirtual().name("node-watch").start(nodes));
     }
 
     /** Returns the reason why the updates that were passed on may be incomplete or stale. */

@@ -1,25 +1,32 @@
 package io.quorumlb.kube.apiserver;
 
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpecBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.extended.leaderelection.LeaderCallbacks;
-import io.fabric8.kubernetes.client.extended.leaderelection.LeaderElectionConfig;
-import io.fabric8.kubernetes.client.extended.leaderelection.LeaderElector;
-import io.fabric8.kubernetes.client.extended.leaderelection.resourcelock.LeaderElectionRecord;
-import io.fabric8.kubernetes.client.extended.leaderelection.resourcelock.LeaseLock;
-import io.fabric8.kubernetes.client.extended.leaderelection.resourcelock.Lock;
+import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leader election by a Lease. The library reports a loss only from its own thread, which is too late after a process pause.
- * Leadership therefore also expires by the monotonic clock, two thirds of the lease duration after the last renewal began.
+ * Leader election by a Lease, on the monotonic clock alone. A standby takes a Lease that it has seen unchanged for the
+ * Lease's duration. A leader stops two thirds of that time after its last renewal began.
+ *
+ * <p>The library's elector compares the holder's wall clock with its own. Earlier releases use it, so the Lease still
+ * gets every field that it reads.
  */
 public final class Leadership {
     private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
@@ -37,38 +44,50 @@ public final class Leadership {
     private final String identity = System.getenv().getOrDefault("HOSTNAME", "lbkube") + "_" + UUID.randomUUID();
     private final Duration duration;
     private final Duration renewDeadline;
-    private volatile State state = State.STANDBY;
+    private final LongSupplier nanoTime;
+    private final AtomicReference<State> state = new AtomicReference<>(State.STANDBY);
     private volatile long renewedNanos;
     private volatile Optional<String> problem = Optional.empty();
-    private volatile CompletableFuture<?> election = new CompletableFuture<>();
+
+    private LeaseSpec observed = new LeaseSpec();
+    private long observedNanos;
 
     /** Describes the Lease without contending for it yet. */
     public Leadership(KubernetesClient client, String namespace, String name, Duration duration) {
+        this(client, namespace, name, duration, System::nanoTime);
+    }
+
+    Leadership(KubernetesClient client, String namespace, String name, Duration duration, LongSupplier nanoTime) {
         this.client = client;
         this.namespace = namespace;
         this.name = name;
         this.duration = duration;
         this.renewDeadline = duration.multipliedBy(2).dividedBy(3);
+        this.nanoTime = nanoTime;
     }
 
     /** Contends for the Lease in the background. */
     public void start() {
-        var callbacks = new LeaderCallbacks(
-                () -> state = State.LEADING,
-                () -> state = State.LOST,
-                leader -> LOG.info(
-                        "event=leader-changed leader={} self={}",
-                        Objects.requireNonNullElse(leader, "none"),
-                        identity.equals(leader)));
-        var config = new LeaderElectionConfig(
-                new ObservedLock(), duration, renewDeadline, renewDeadline.dividedBy(5), callbacks, true, name);
-        election = new LeaderElector(client, config, Thread::startVirtualThread).start();
+        Thread.ofVirtual().name("lease").start(() -> {
+            try {
+                while (state() != State.LOST) {
+                    contend();
+                    Thread.sleep(renewDeadline.dividedBy(5));
+                }
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            } finally {
+                state.set(State.LOST);
+            }
+        });
     }
 
     /** Returns the state without a request. */
     public State state() {
-        boolean expired = state == State.LEADING && System.nanoTime() - renewedNanos > renewDeadline.toNanos();
-        return expired || election.isDone() ? State.LOST : state;
+        if (state.get() == State.LEADING && nanoTime.getAsLong() - renewedNanos > renewDeadline.toNanos()) {
+            state.set(State.LOST);
+        }
+        return state.get();
     }
 
     /** Returns the error of the last attempt to read or write the Lease. */
@@ -82,68 +101,127 @@ public final class Leadership {
      * @throws KubernetesClientException if it does not respond
      */
     public boolean confirm() {
-        var lease = client.leases().inNamespace(namespace).withName(name).get();
-        return lease != null && identity.equals(lease.getSpec().getHolderIdentity()) && state() == State.LEADING;
+        return isOwn(spec(Optional.ofNullable(resource().get()))) && state() == State.LEADING;
     }
 
-    /** Releases the Lease, so that a standby need not wait for its expiry. */
+    /** Stops leading and releases the Lease, so that a standby need not wait for its expiry. */
     public void resign() {
-        election.cancel(true);
+        state.set(State.LOST);
+        try {
+            release();
+        } catch (KubernetesClientException e) {
+            record(e);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 
-    /** Records the time of each renewal, and the errors that the library would only log. */
-    private final class ObservedLock implements Lock {
-        private final LeaseLock lock = new LeaseLock(namespace, name, identity);
+    private synchronized void release() throws InterruptedException {
+        Optional<Lease> lease = isOwn(observed) ? read() : Optional.empty();
+        if (isOwn(spec(lease))) {
+            write(lease, spec(lease).edit().withHolderIdentity("").build());
+        }
+    }
 
-        @Override
-        public @Nullable LeaderElectionRecord get(KubernetesClient api) {
-            try {
-                LeaderElectionRecord current = lock.get(api);
-                if (current != null) {
-                    problem = Optional.empty();
-                }
-                return current;
-            } catch (KubernetesClientException e) {
-                throw recorded(e);
+    /** Makes one attempt to acquire or renew the Lease. */
+    synchronized void contend() throws InterruptedException {
+        try {
+            Optional<Lease> lease = read();
+            LeaseSpec current = spec(lease);
+            observe(current);
+            boolean heldByAnother = !isOwn(current) && !holder(current).isEmpty();
+            if (heldByAnother) {
+                state.compareAndSet(State.LEADING, State.LOST);
             }
-        }
-
-        @Override
-        public void create(KubernetesClient api, LeaderElectionRecord next) {
-            renew(() -> lock.create(api, next));
-        }
-
-        @Override
-        public void update(KubernetesClient api, LeaderElectionRecord next) {
-            renew(() -> lock.update(api, next));
-        }
-
-        private void renew(Runnable write) {
-            long start = System.nanoTime();
-            try {
-                write.run();
+            if (state() != State.LOST && (!heldByAnother || hasExpired())) {
+                long start = nanoTime.getAsLong();
+                LeaseSpec next = renewed(current);
+                write(lease, next);
+                observe(next);
                 renewedNanos = start;
-            } catch (KubernetesClientException e) {
-                throw recorded(e);
+                state.compareAndSet(State.STANDBY, State.LEADING);
+            }
+            problem = Optional.empty();
+        } catch (KubernetesClientException e) {
+            // After a conflict, the next attempt sees the replica that was faster.
+            if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
+                record(e);
             }
         }
+    }
 
-        private KubernetesClientException recorded(KubernetesClientException error) {
-            if (problem.isEmpty()) {
-                LOG.warn("event=lease-failed {}", error.getMessage());
-            }
-            problem = Optional.of("cannot use Lease %s/%s: %s".formatted(namespace, name, error.getMessage()));
-            return error;
+    private void observe(LeaseSpec current) {
+        if (!holder(current).equals(holder(observed))) {
+            LOG.info(
+                    "event=leader-changed leader={} self={}",
+                    holder(current).isEmpty() ? "none" : holder(current),
+                    isOwn(current));
         }
+        if (!current.equals(observed)) {
+            observed = current;
+            observedNanos = nanoTime.getAsLong();
+        }
+    }
 
-        @Override
-        public String identity() {
-            return identity;
-        }
+    private boolean hasExpired() {
+        Integer seconds = observed.getLeaseDurationSeconds();
+        return nanoTime.getAsLong() - observedNanos
+                > (seconds == null ? duration : Duration.ofSeconds(seconds)).toNanos();
+    }
 
-        @Override
-        public String describe() {
-            return lock.describe();
+    private LeaseSpec renewed(LeaseSpec current) {
+        var now = ZonedDateTime.now(ZoneOffset.UTC);
+        var next = new LeaseSpecBuilder(current)
+                .withHolderIdentity(identity)
+                .withLeaseDurationSeconds((int) duration.plusMillis(999).toSeconds())
+                .withRenewTime(now);
+        if (!isOwn(current)) {
+            next.withAcquireTime(now)
+                    .withLeaseTransitions(Objects.requireNonNullElse(current.getLeaseTransitions(), -1) + 1);
         }
+        return next.build();
+    }
+
+    private Optional<Lease> read() throws InterruptedException {
+        return BoundedRequest.call(
+                duration, () -> Optional.ofNullable(resource().get()));
+    }
+
+    /** Fails with a conflict if the Lease has changed since it was read. */
+    private void write(Optional<Lease> current, LeaseSpec spec) throws InterruptedException {
+        var next = client.resource(new LeaseBuilder()
+                .withNewMetadata()
+                .withNamespace(namespace)
+                .withName(name)
+                .withResourceVersion(current.map(lease -> lease.getMetadata().getResourceVersion())
+                        .orElse(null))
+                .endMetadata()
+                .withSpec(spec)
+                .build());
+        var _ = BoundedRequest.call(
+                duration, () -> current.isEmpty() ? next.create() : next.patch(PatchContext.of(PatchType.JSON_MERGE)));
+    }
+
+    private void record(KubernetesClientException error) {
+        if (problem.isEmpty()) {
+            LOG.warn("event=lease-failed {}", error.getMessage());
+        }
+        problem = Optional.of("cannot use Lease %s/%s: %s".formatted(namespace, name, error.getMessage()));
+    }
+
+    private Resource<Lease> resource() {
+        return client.leases().inNamespace(namespace).withName(name);
+    }
+
+    private boolean isOwn(LeaseSpec spec) {
+        return identity.equals(holder(spec));
+    }
+
+    private static LeaseSpec spec(Optional<Lease> lease) {
+        return lease.map(Lease::getSpec).orElseGet(LeaseSpec::new);
+    }
+
+    private static String holder(LeaseSpec spec) {
+        return KubeCodec.text(spec.getHolderIdentity());
     }
 }

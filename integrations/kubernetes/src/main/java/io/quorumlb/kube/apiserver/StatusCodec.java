@@ -27,7 +27,8 @@ final class StatusCodec {
                 .orElse(List.of());
         return new PublishedStatus(
                 ingress.stream()
-                        .flatMap(entry -> KubeCodec.address(entry.getIp()).stream())
+                        .flatMap(entry -> KubeCodec.address(entry.getIp()).stream()
+.map(address -> new PublishedStatus.Ingress(address, mode(entry))))
                         .toList(),
                 ingress.stream()
                         .limit(1)
@@ -52,22 +53,28 @@ final class StatusCodec {
                         status.conditions().stream().map(condition -> condition(service, condition, now)))
                 .toList();
         PublishedStatus current = read(service);
-        if (current.addresses().equals(status.addresses()) && current.ports().equals(status.ports())) {
+        if (current.ingress().equals(status.ingress()) && current.ports().equals(status.ports())) {
             return Map.of("conditions", conditions);
         }
         List<PortStatus> ports = status.ports().stream()
                 .map(port -> new PortStatus(port.error().isEmpty() ? null : port.error(), port.port(), port.protocol()))
                 .toList();
-        // With the mode VIP, kube-proxy accepts packets for the address. Direct return needs that, and it spares pods a
-        // detour.
-        List<LoadBalancerIngress> ingress = status.addresses().stream()
-                .map(address -> new LoadBalancerIngressBuilder()
-                        .withIp(address.toString())
-                        .withIpMode("VIP")
+        List<LoadBalancerIngress> ingress = status.ingress().stream()
+                .map(entry -> new LoadBalancerIngressBuilder()
+                        .withIp(entry.address().toString())
+                        .withIpMode(entry.mode() == PublishedStatus.IpMode.PROXY ? "Proxy" : "VIP")
                         .withPorts(ports)
                         .build())
                 .toList();
         return Map.of("conditions", conditions, "loadBalancer", Map.of("ingress", ingress));
+    }
+
+    private static PublishedStatus.IpMode mode(LoadBalancerIngress entry) {
+        return switch (KubeCodec.text(entry.getIpMode())) {
+            case "" -> PublishedStatus.IpMode.UNSUPPORTED;
+            case "Proxy" -> PublishedStatus.IpMode.PROXY;
+            default -> PublishedStatus.IpMode.VIP;
+        };
     }
 
     private static Condition condition(Service service, PublishedStatus.Condition condition, Instant now) {

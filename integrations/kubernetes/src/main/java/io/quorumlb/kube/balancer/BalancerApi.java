@@ -16,6 +16,7 @@ import io.quorumlb.proto.v1.ExportResponse;
 import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.ListNodesRequest;
 import io.quorumlb.proto.v1.ListPrefixListsRequest;
+import io.quorumlb.proto.v1.ListSegmentsRequest;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.MissingProof;
 import io.quorumlb.proto.v1.PrefixList;
@@ -79,6 +80,13 @@ public final class BalancerApi {
             }
             throw e;
         }
+    }
+
+    /** Reads the current configuration revision from a quorum. */
+    public long revision() {
+        return client.linearizable()
+                .listSegments(ListSegmentsRequest.getDefaultInstance())
+                .getRevision();
     }
 
     /** Reads the current state from a quorum. */

@@ -14,6 +14,7 @@ import java.util.TreeSet;
  * @param addressPools in the order of allocation
  * @param manualPools names of the pools that serve only Services that request them
  * @param routedSegment the segment whose router leads to Nodes outside all segments; empty selects the first with a router
+ * @param proxyHealthPort the port of kube-proxy's health endpoint; empty lets each pool find a check that passes
  * @param drain the time for which a removed Node or a former pool keeps its connections
  */
 public record Settings(
@@ -22,7 +23,7 @@ public record Settings(
         List<String> manualPools,
         ForwardingChoice forwarding,
         Optional<String> routedSegment,
-        int proxyHealthPort,
+        Optional<Integer> proxyHealthPort,
         Duration probeInterval,
         Duration probeTimeout,
         Duration drain) {
@@ -32,10 +33,8 @@ public record Settings(
                 clusterId.matches("[a-z0-9]([a-z0-9-]{0,14}[a-z0-9])?"),
                 "--cluster-id '%s' must be 1..16 characters of a-z, 0-9 and inner hyphens",
                 clusterId);
-        require(
-                proxyHealthPort >= 1 && proxyHealthPort <= 65_535,
-                "--proxy-health-port %d is outside 1..65535",
-                proxyHealthPort);
+        proxyHealthPort.ifPresent(
+                port -> require(port >= 1 && port <= 65_535, "--proxy-health-port %d is outside 1..65535", port));
         require(
                 probeInterval.toMillis() >= 200 && probeInterval.toMillis() <= 3_600_000,
                 "--probe-interval %dms is outside 200ms..1h",

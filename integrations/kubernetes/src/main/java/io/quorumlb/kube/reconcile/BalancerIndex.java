@@ -109,6 +109,7 @@ final class BalancerIndex {
     private void onGeneration(GenerationEvent generation) {
         String pool = generation.getPool();
         if (generation.getEligible() > 0 ? healthyPools.add(pool) : healthyPools.remove(pool)) {
+            markPool(pool);
             usersOf(pool).forEach(this::markService);
         }
     }
@@ -160,12 +161,7 @@ final class BalancerIndex {
         String name = listener.getName();
         byVip.set(vip(listener), name, entry);
         dirty.mark(new Key.OfAddress(vip(listener)));
-        Stream.of(
-                        listener.getPool(),
-                        listener.getFallbackPool(),
-                        listener.getLabelsOrDefault(Ownership.NEXT_POOL, ""),
-                        listener.getLabelsOrDefault(Ownership.FORMER_POOL, ""))
-                .filter(pool -> !pool.isEmpty())
+        pools(listener)
                 .forEach(pool -> {
                     byPool.set(pool, name, entry);
                     markPool(pool);
@@ -272,6 +268,16 @@ final class BalancerIndex {
 
     static IpAddress vip(Listener listener) {
         return IpAddress.parse(listener.getVip());
+    }
+
+    /** Returns the pools that the listener uses, waits for or drains from. */
+    static Stream<String> pools(Listener listener) {
+        return Stream.of(
+                        listener.getPool(),
+                        listener.getFallbackPool(),
+                        listener.getLabelsOrDefault(Ownership.NEXT_POOL, ""),
+                        listener.getLabelsOrDefault(Ownership.FORMER_POOL, ""))
+                .filter(pool -> !pool.isEmpty());
     }
 
     static String shareKey(Listener listener) {

@@ -8,6 +8,8 @@ import io.quorumlb.kube.model.Settings;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.WatchResponse;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +45,7 @@ public final class Inventory {
     private BalancerIndex balancer;
     private Topology topology;
     private long revision = -1;
+    private Instant leadingSince = Instant.EPOCH;
 
     /** Creates an empty inventory, for which the reconcile function does nothing. */
     public Inventory(Settings settings) {
@@ -65,8 +68,14 @@ public final class Inventory {
         markAll();
     }
 
-    /** Marks every key. Services that show an address come first, so that no request takes it before they have restored it. */
-    public void markAll() {
+    /** Records that this process has become the leader, and marks every key. */
+    public void beginLeading(Instant now) {
+        leadingSince = now;
+        markAll();
+    }
+
+    /** Services that show an address come first, so that no request takes it before they have restored it. */
+    private void markAll() {
         services.values().stream()
                 .filter(service -> !service.status().addresses().isEmpty())
                 .forEach(service -> dirty.mark(service.id()));
@@ -216,6 +225,19 @@ public final class Inventory {
 
     boolean isFromThisInstallation(Map<String, String> labels) {
         return installation().equals(labels.get(Ownership.INSTALLATION));
+    }
+
+    /**
+     * Returns the time in a label. An earlier leader may have written it by a slower clock, so the period starts again
+     * with each leader, which can only delay its end.
+     */
+    Optional<Instant> deadline(Map<String, String> labels, String label, Duration period) {
+        Instant earliest = leadingSince.plus(period);
+        return Ownership.time(labels, label).map(time -> time.isBefore(earliest) ? earliest : time);
+    }
+
+    Optional<Instant> drainEnd(Map<String, String> labels) {
+        return deadline(labels, Ownership.DRAIN_END, settings.drain());
     }
 
     boolean isVerified(Step.Verify step) {

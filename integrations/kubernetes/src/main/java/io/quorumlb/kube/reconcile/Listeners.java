@@ -50,7 +50,7 @@ record Listeners(Inventory inventory, ServiceId id, ServiceSpec spec, Instant no
 
     /** Moves the listener once the pool can serve it. The former pool stays for the drain time, because its deletion resets its connections. */
     private void route(Listener.Builder listener, ServiceSpec.Port port, Pool pool) {
-        if (Ownership.drainEnd(listener.getLabelsMap()).filter(now::isBefore).isEmpty()) {
+        if (inventory.drainEnd(listener.getLabelsMap()).filter(now::isBefore).isEmpty()) {
             listener.removeLabels(Ownership.FORMER_POOL).removeLabels(Ownership.DRAIN_END);
         }
         String current = listener.getPool();
@@ -63,7 +63,7 @@ record Listeners(Inventory inventory, ServiceId id, ServiceSpec spec, Instant no
             listener.putLabels(Ownership.FORMER_POOL, current)
                     .putLabels(
                             Ownership.DRAIN_END,
-                            Long.toString(now.plus(inventory.settings().drain()).getEpochSecond()));
+                            Ownership.text(now.plus(inventory.settings().drain())));
         }
         listener.setPool(pool.getName())
                 .setMemberPort(pool.getForwarding() == Forwarding.FORWARDING_DIRECT ? port.port() : port.nodePort())

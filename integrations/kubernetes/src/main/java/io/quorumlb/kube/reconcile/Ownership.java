@@ -33,6 +33,8 @@ public record Ownership(String clusterId) {
     static final String FORMER_POOL = "quorumlb.io/former-pool";
     /** The end of the drain of a member, or of a listener's former pool, in seconds since the Unix epoch. */
     static final String DRAIN_END = "quorumlb.io/drain-end";
+    /** On a pool without a healthy Node: the time at which it tries the next {@link NodeCheck}, in the same unit. */
+    static final String TRIAL_END = "quorumlb.io/trial-end";
 
     private static final int NAME_MAX = 63;
     /** Too many bits to find a Service name that collides with another namespace's. */
@@ -96,6 +98,10 @@ public record Ownership(String clusterId) {
         return shorten(node + "_" + text(address));
     }
 
+    static String text(Instant time) {
+        return Long.toString(time.getEpochSecond());
+    }
+
     static String text(IpFamily family) {
         return family == IpFamily.IPV4 ? "v4" : "v6";
     }
@@ -104,9 +110,9 @@ public record Ownership(String clusterId) {
         return address.toString().replace(':', '-');
     }
 
-    /** Returns the end of the object's drain; empty if the label is absent or damaged. */
-    static Optional<Instant> drainEnd(Map<String, String> labels) {
-        return Optional.ofNullable(labels.get(DRAIN_END))
+    /** Returns the time in a label; empty if the label is absent or damaged. */
+    static Optional<Instant> time(Map<String, String> labels, String label) {
+        return Optional.ofNullable(labels.get(label))
                 .filter(text -> text.matches("[0-9]{1,11}"))
                 .map(text -> Instant.ofEpochSecond(Long.parseLong(text)));
     }

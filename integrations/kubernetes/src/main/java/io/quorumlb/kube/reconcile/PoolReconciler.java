@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Keeps a pool's members equal to the reachable Nodes, and deletes the pool after its last use. */
+/** Keeps a pool's members equal to the reachable Nodes, finds their health check, and deletes the pool after its last use. */
 final class PoolReconciler {
     private static final int SLOTS_PER_MEMBER = 16;
     /** A pool grows when its members have fewer slots than this. */
@@ -57,7 +57,7 @@ final class PoolReconciler {
                     Site.newBuilder().addAllMembers(changed).build());
         }
         List<Member> kept = current.values().stream()
-                .filter(member -> Ownership.drainEnd(member.getLabelsMap())
+                .filter(member -> inventory.drainEnd(member.getLabelsMap())
                         .map(now::isBefore)
                         .orElse(true))
                 .toList();
@@ -66,9 +66,17 @@ final class PoolReconciler {
                     ownership.selector(pool.getName()),
                     Site.newBuilder().addPools(pool).addAllMembers(kept).build());
         }
-        return grow
-                ? new Step.Resize(pool.getName(), slotsFor(desired.size()))
-                : Reconciler.awaitDrains(kept.stream().map(Member::getLabelsMap));
+        Step check = NodeCheck.next(inventory, pool, now);
+        if (grow && !(check instanceof Step.Write)) {
+            return new Step.Resize(pool.getName(), slotsFor(desired.size()));
+        }
+        return earlier(check, Reconciler.awaitDrains(inventory, kept.stream().map(Member::getLabelsMap)));
+    }
+
+    /** Returns the step that is due first. The second one is no write. */
+    private static Step earlier(Step first, Step second) {
+        boolean later = first instanceof Step.Wait(var one) && second instanceof Step.Wait(var other) && one.isAfter(other);
+        return later || first instanceof Step.Done ? second : first;
     }
 
     /** Returns a member for each Node that the pool can reach. Members are matched by address, which a new Node may inherit. */
@@ -121,9 +129,7 @@ final class PoolReconciler {
                 .setAdmin(AdminState.ADMIN_STATE_DRAINED)
                 .putLabels(
                         Ownership.DRAIN_END,
-                        Long.toString(Ownership.drainEnd(member.getLabelsMap())
-                                .orElse(end)
-                                .getEpochSecond()))
+                        Ownership.text(Ownership.time(member.getLabelsMap(), Ownership.DRAIN_END).orElse(end)))
                 .build();
     }
 }

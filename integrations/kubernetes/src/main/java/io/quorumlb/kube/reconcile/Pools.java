@@ -6,28 +6,28 @@ import io.quorumlb.kube.model.ServiceSpec;
 import io.quorumlb.kube.model.Settings;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.proto.v1.Forwarding;
-import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Pool;
-import io.quorumlb.proto.v1.ProbeAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /** Chooses a Service's forwarding mode and describes its pool. Fields that are not set here keep the operator's values. */
 final class Pools {
-    private static final Duration AFFINITY_MAX = Duration.ofHours(18);
+    static final String READY_PODS_HEADER = "X-Load-Balancing-Endpoint-Weight";
 
-    private static final String READY_PODS_HEADER = "X-Load-Balancing-Endpoint-Weight";
+    private static final Duration AFFINITY_MAX = Duration.ofHours(18);
     private static final int GUARD_OFF = 100;
 
     private Pools() {}
 
     /** Returns the pool. Services share one unless they need their own health check or affinity. */
-    static Pool desired(Inventory inventory, ServiceId id, ServiceSpec spec, IpFamily family) throws Rejection {
+    static Pool desired(Inventory inventory, ServiceId id, ServiceSpec spec, IpFamily family, Instant now) throws Rejection {
+        Settings settings = inventory.settings();
         Forwarding mode = mode(inventory, id, spec, family);
         Ownership ownership = inventory.ownership();
         int port =
-                spec.local() ? spec.healthCheckNodePort() : inventory.settings().proxyHealthPort();
+                spec.local() ? spec.healthCheckNodePort() : NodeCheck.proxyPort(settings);
         boolean shared = !spec.local() && spec.affinity().isZero();
         String suffix = Ownership.text(family) + (mode == Forwarding.FORWARDING_DIRECT ? "-direct-" : "-snat-") + port;
         String name = shared ? ownership.name("nodes-" + suffix) : ownership.name(id, suffix);
@@ -47,18 +47,15 @@ final class Pools {
                 .putAllLabels(ownership.labels(name))
                 .putLabels(Ownership.FAMILY, family.label())
                 .putLabels(Ownership.INSTALLATION, inventory.installation());
-        pool.getMonitorBuilder()
-                .setType(MonitorType.MONITOR_TYPE_HTTP)
-                .setPath("/healthz")
-                .setPort(port)
-                .setAddress(ProbeAddress.PROBE_ADDRESS_MEMBER)
-                .setIntervalMillis((int) inventory.settings().probeInterval().toMillis())
-                .setTimeoutMillis((int) inventory.settings().probeTimeout().toMillis());
+        NodeCheck check = spec.local() ? NodeCheck.KUBE_PROXY : NodeCheck.of(settings, pool.getMonitor());
+        pool.setMonitor(check.applyTo(pool.getMonitor(), settings));
         // Kubernetes replaces Nodes and moves pods on purpose, and no operator is there to override a guard.
         pool.getGuardsBuilder().setMovedMaxPercent(GUARD_OFF);
         if (spec.local()) {
-            pool.getMonitorBuilder().setWeightHeader(READY_PODS_HEADER);
+            pool.getMonitorBuilder().setPort(port).setWeightHeader(READY_PODS_HEADER);
             pool.getGuardsBuilder().setMassFailurePercent(GUARD_OFF).setFlapLimit(0);
+        } else if (inventory.balancer().ownPool(name).isEmpty()) {
+            NodeCheck.beginTrial(pool, settings, now);
         }
         return pool.build();
     }

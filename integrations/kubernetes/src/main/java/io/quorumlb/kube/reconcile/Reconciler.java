@@ -55,8 +55,8 @@ public final class Reconciler {
     }
 
     /** Waits for the first end of a drain in these objects' labels. */
-    static Step awaitDrains(Stream<Map<String, String>> labels) {
-        return labels.map(Ownership::drainEnd)
+    static Step awaitDrains(Inventory inventory, Stream<Map<String, String>> labels) {
+        return labels.map(inventory::drainEnd)
                 .flatMap(Optional::stream)
                 .min(Comparator.naturalOrder())
                 .<Step>map(Step.Wait::new)

@@ -43,7 +43,7 @@ record ServiceLayout(List<Frontend> frontends, SourceFilter filter, List<String>
         List<String> warnings = new ArrayList<>();
         for (IpFamily family : spec.families()) {
             try {
-                Pool pool = Pools.desired(inventory, service.id(), spec, family);
+                Pool pool = Pools.desired(inventory, service.id(), spec, family, now);
                 IpAddress vip = addresses.choose(family);
                 frontends.add(new Frontend(
                         vip,

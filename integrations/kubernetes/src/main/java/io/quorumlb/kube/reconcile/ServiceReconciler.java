@@ -73,7 +73,7 @@ final class ServiceReconciler {
             var verify = new Step.Verify(id, listeners);
             return promisesMore(publish.status(), service.status()) && !inventory.isVerified(verify) ? verify : publish;
         }
-        return Reconciler.awaitDrains(listeners.stream().map(Listener::getLabelsMap));
+        return Reconciler.awaitDrains(inventory, listeners.stream().map(Listener::getLabelsMap));
     }
 
     private static boolean promisesMore(PublishedStatus next, PublishedStatus current) {

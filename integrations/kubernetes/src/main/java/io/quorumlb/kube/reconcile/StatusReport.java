@@ -4,9 +4,12 @@ import io.quorumlb.kube.model.KubeEvent;
 import io.quorumlb.kube.model.KubeService;
 import io.quorumlb.kube.model.PublishedStatus;
 import io.quorumlb.kube.model.PublishedStatus.Condition;
+import io.quorumlb.kube.model.PublishedStatus.Ingress;
+import io.quorumlb.kube.model.PublishedStatus.IpMode;
 import io.quorumlb.kube.model.ServiceSpec;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.LoadBalancerState;
 import java.util.ArrayList;
@@ -31,8 +34,8 @@ record StatusReport(Inventory inventory, KubeService service, ServiceSpec spec) 
     /** Removes the conditions and the listeners' addresses, but not an address that another implementation has written. */
     static Step withdrawn(KubeService service, Collection<Listener> listeners) {
         List<IpAddress> vips = listeners.stream().map(BalancerIndex::vip).toList();
-        List<IpAddress> others = service.status().addresses().stream()
-                .filter(address -> !vips.contains(address))
+        List<Ingress> others = service.status().ingress().stream()
+                .filter(entry -> !vips.contains(entry.address()))
                 .toList();
         return new Step.Publish(
                 service,
@@ -74,8 +77,8 @@ record StatusReport(Inventory inventory, KubeService service, ServiceSpec spec) 
                     "UnsupportedProtocol",
                     truncate("ports %s are not served: use TCP or UDP".formatted(unsupported))));
         }
-        List<IpAddress> addresses = spec.families().stream()
-                .flatMap(family -> address(family, programmed).stream())
+        List<Ingress> addresses = spec.families().stream()
+                .flatMap(family -> ingress(family, programmed).stream())
                 .toList();
         var status = new PublishedStatus(
                 addresses,
@@ -96,16 +99,30 @@ record StatusReport(Inventory inventory, KubeService service, ServiceSpec spec) 
     }
 
     /** A rejected Service keeps an unused address in its status, so that it gets it back after quorumlb has been rebuilt. */
-    private Optional<IpAddress> address(IpFamily family, Condition programmed) {
+    private Optional<Ingress> ingress(IpFamily family, Condition programmed) {
         return inventory
                 .balancer()
                 .listenerOf(service.id(), family)
                 .map(BalancerIndex::vip)
-                .or(() -> service.status().addresses().stream()
-                        .filter(address -> !programmed.status()
-                                && address.family() == family
-                                && !inventory.balancer().isVip(address))
+                .map(vip -> new Ingress(vip, mode(vip)))
+                .or(() -> service.status().ingress().stream()
+                        .filter(entry -> !programmed.status()
+                                && entry.address().family() == family
+                                && !inventory.balancer().isVip(entry.address()))
                         .findFirst());
+    }
+
+    /** Direct return needs the mode VIP, also for a pool that the listeners wait for or drain from. */
+    private IpMode mode(IpAddress vip) {
+        if (service.status().ingress().contains(new Ingress(vip, IpMode.UNSUPPORTED))) {
+            return IpMode.UNSUPPORTED;
+        }
+        boolean direct = inventory.balancer().listenersOf(service.id()).stream()
+                .filter(listener -> BalancerIndex.vip(listener).equals(vip))
+                .flatMap(BalancerIndex::pools)
+                .flatMap(name -> inventory.balancer().ownPool(name).stream())
+                .anyMatch(pool -> pool.getForwarding() == Forwarding.FORWARDING_DIRECT);
+        return direct ? IpMode.VIP : IpMode.PROXY;
     }
 
     private PublishedStatus.Port port(ServiceSpec.Port port) {
@@ -140,7 +157,7 @@ record StatusReport(Inventory inventory, KubeService service, ServiceSpec spec) 
                         "NoHealthyNode",
                         "no Node %s: see 'lbctl member list --pool %s'"
                                 .formatted(
-                                        spec.local() ? "reports a ready pod" : "passes kube-proxy's health check",
+                                        spec.local() ? "reports a ready pod" : "passes its health check",
                                         listener.getPool()));
             }
         }

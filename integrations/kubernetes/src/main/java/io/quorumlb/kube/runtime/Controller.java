@@ -25,7 +25,9 @@ import io.quorumlb.kube.reconcile.Step;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
@@ -58,6 +60,9 @@ public final class Controller {
 
     private final ExecutorService verifier = Executors.newFixedThreadPool(
             VERIFICATIONS_MAX, Thread.ofVirtual().name("verify-", 0).factory());
+    private final List<Thread> watches = new ArrayList<>();
+    private final Instant started = Instant.now();
+    private final long startedNanos = System.nanoTime();
     private volatile long lastTurnNanos = System.nanoTime();
     private long lastReadyNanos = System.nanoTime();
 
@@ -79,19 +84,19 @@ public final class Controller {
 
     /** Runs until the Lease is lost or released, or should go to a replica that can reach both clusters. */
     public void run() throws InterruptedException {
-        Thread feeder = Thread.ofVirtual().name("quorumlb-watch").start(feed);
-        kubernetes.start();
+        watches.add(Thread.ofVirtual().name("quorumlb-watch").start(feed));
+        watches.addAll(kubernetes.start());
         try {
             while (readinessProblem().isPresent()) {
-                standBy(feeder);
+                standBy();
             }
             leadership.start();
             while (leadership.state() == Leadership.State.STANDBY) {
-                standBy(feeder);
+                standBy();
             }
-            inventory.markAll();
+            inventory.beginLeading(now());
             while (isLeading()) {
-                checkHealth(feeder);
+                checkHealth();
                 if (lastTurnNanos - lastReadyNanos > STALLED.toNanos()) {
                     LOG.error("event=resigning {}", readinessProblem().orElse(""));
                     leadership.resign();
@@ -99,20 +104,22 @@ public final class Controller {
                 lead();
             }
         } finally {
-            feeder.interrupt();
+            watches.forEach(Thread::interrupt);
             verifier.shutdownNow();
         }
     }
 
-    private void standBy(Thread feeder) throws InterruptedException {
-        checkHealth(feeder);
+    private void standBy() throws InterruptedException {
+        checkHealth();
         inbox.drain(TICK);
         var _ = inventory.takeDirty();
     }
 
-    private void checkHealth(Thread feeder) {
-        if (!feeder.isAlive()) {
-            throw new IllegalStateException("the watch of quorumlb has ended");
+    private void checkHealth() {
+        for (Thread watch : watches) {
+            if (!watch.isAlive()) {
+                throw new IllegalStateException("thread %s has ended".formatted(watch.getName()));
+            }
         }
         lastTurnNanos = System.nanoTime();
         if (readinessProblem().isEmpty()) {
@@ -134,7 +141,7 @@ public final class Controller {
         }
         long start = System.nanoTime();
         try {
-            perform(key.get(), Reconciler.next(inventory, key.get(), Instant.now()));
+            perform(key.get(), Reconciler.next(inventory, key.get(), now()));
         } catch (RuntimeException e) {
             retry(key.get(), e);
         }
@@ -150,7 +157,7 @@ public final class Controller {
                 queue.addAt(
                         key,
                         System.nanoTime()
-                                + Duration.between(Instant.now(), until).toNanos());
+                                + Duration.between(now(), until).toNanos());
             }
             case Step.Keep(var reason) -> LOG.warn("event=orphan-kept {} {}", key, reason);
             case Step.Write write -> write(key, write);
@@ -183,7 +190,7 @@ public final class Controller {
             return;
         }
         long plannedAt = inventory.revision();
-        Optional<ServiceBatch> batch = ServiceBatch.plan(inventory, key, queue.waiting(), Instant.now());
+        Optional<ServiceBatch> batch = ServiceBatch.plan(inventory, key, queue.waiting(), now());
         try {
             long revision =
                     balancer.write(batch.<Step.Write>map(ServiceBatch::write).orElse(step), plannedAt);
@@ -207,7 +214,7 @@ public final class Controller {
             metrics.deletions.increment(step instanceof Step.Prune ? 1 : 0);
             catchUp(key, revision);
             // In a burst of new Services, the status must not wait for the writes of all the others.
-            if (Reconciler.next(inventory, key, Instant.now()) instanceof Step.Verify verify) {
+            if (Reconciler.next(inventory, key, now()) instanceof Step.Verify verify) {
                 verify(key, verify);
             }
         } catch (RejectedException e) {
@@ -312,6 +319,11 @@ public final class Controller {
         } else {
             LOG.error("event=defect {}", key, error);
         }
+    }
+
+    /** Returns the time by the monotonic clock, so that a step of the wall clock ends no drain. */
+    private Instant now() {
+        return started.plusNanos(System.nanoTime() - startedNanos);
     }
 
     private boolean isLeading() {

@@ -95,7 +95,7 @@ class KubeCodecTest {
     @Test
     void statusRoundTripsAndKeepsForeignConditionsAndTransitionTimes() {
         var status = new PublishedStatus(
-                List.of(IpAddress.parse("fd00::1")),
+                List.of(new PublishedStatus.Ingress(IpAddress.parse("fd00::1"), PublishedStatus.IpMode.PROXY)),
                 List.of(new PublishedStatus.Port("UDP", 53, "")),
                 List.of(
                         new PublishedStatus.Condition(PublishedStatus.PROGRAMMED, true, "A", "a"),
@@ -103,6 +103,7 @@ class KubeCodecTest {
         service.setStatus(YAML.convertValue(
                 StatusCodec.patch(service, status, Instant.parse("2026-01-01T00:00:00.5Z")), ServiceStatus.class));
         assertEquals(status, StatusCodec.read(service));
+        assertEquals("Proxy", service.getStatus().getLoadBalancer().getIngress().getFirst().getIpMode());
         assertEquals(
                 List.of("2020-01-01T00:00:00Z", "2021-01-01T00:00:00Z", "2026-01-01T00:00:00Z"),
                 service.getStatus().getConditions().stream()

@@ -1,7 +1,13 @@
 package io.quorumlb.kube.reconcile;
 
+import io.quorumlb.client.ClientBuilder;
 import io.quorumlb.client.QuorumlbClient;
 import io.quorumlb.client.TestCluster;
+import io.quorumlb.proto.v1.DevServiceGrpc;
+import io.quorumlb.proto.v1.FailRequest;
+import io.quorumlb.proto.v1.Fault;
+import io.quorumlb.proto.v1.FaultKind;
+import io.quorumlb.proto.v1.HealRequest;
 import java.io.IOException;
 import java.util.Optional;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -19,6 +25,24 @@ final class DevCluster implements BeforeAllCallback, AfterAllCallback {
 
     Scenario scenario() {
         return new Scenario(client.orElseThrow(), Scenario.SETTINGS);
+    }
+
+    /** Returns a builder for the node that the scenarios use. */
+    ClientBuilder firstNode() {
+        return cluster.orElseThrow().only(1);
+    }
+
+    void fail(FaultKind kind, String name) {
+        var fault = Fault.newBuilder().setKind(kind).setName(name);
+        var _ = faults().fail(FailRequest.newBuilder().setFault(fault).build());
+    }
+
+    void heal() {
+        var _ = faults().heal(HealRequest.getDefaultInstance());
+    }
+
+    private DevServiceGrpc.DevServiceBlockingStub faults() {
+        return DevServiceGrpc.newBlockingStub(client.orElseThrow().control().getChannel());
     }
 
     @Override

@@ -13,6 +13,8 @@ import io.quorumlb.client.RejectedException;
 import io.quorumlb.kube.model.KubeEvent;
 import io.quorumlb.kube.model.KubeService;
 import io.quorumlb.kube.model.PublishedStatus;
+import io.quorumlb.kube.model.PublishedStatus.Ingress;
+import io.quorumlb.kube.model.PublishedStatus.IpMode;
 import io.quorumlb.kube.model.ServiceSpec;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.AdminState;
@@ -173,6 +175,59 @@ class ReconcilerTest {
         assertEquals(1, scenario.objects().getPoolsCount());
     }
 
+    private IpMode ipMode(String name) {
+        return scenario.service(name).status().ingress().getFirst().mode();
+    }
+
+    private void storeIpMode(String name, IpMode mode) {
+        KubeService old = scenario.service(name);
+        var status = new PublishedStatus(
+                List.of(new Ingress(old.status().addresses().getFirst(), mode)),
+                old.status().ports(),
+                old.status().conditions());
+        scenario.store(new KubeService(old.id(), old.uid(), "", false, true, old.spec(), status));
+        scenario.settle();
+    }
+
+    @Test
+    void ipModeIsProxyUnlessAPoolOfTheServiceUsesDirectReturn() {
+        scenario.apply("web", spec().forwarding("source-nat"));
+        assertEquals(IpMode.PROXY, ipMode("web"));
+
+        scenario.apply("web", spec().forwarding("direct"));
+        assertEquals(IpMode.VIP, ipMode("web"));
+
+        scenario.await(() -> listeners().getFirst().contains("-direct-"));
+        scenario.put("web", spec().forwarding("source-nat"));
+        scenario.await(() -> listeners().getFirst().contains("-snat-"));
+        assertEquals(IpMode.VIP, ipMode("web"));
+        scenario.advance(Scenario.DRAIN);
+        assertEquals(IpMode.PROXY, ipMode("web"));
+    }
+
+    @Test
+    void ipModeOfAnEarlierReleaseIsCorrectedIfTheApiServerStoresIt() {
+        scenario.apply("web", spec().forwarding("source-nat"));
+        storeIpMode("web", IpMode.VIP);
+        assertEquals(IpMode.PROXY, ipMode("web"));
+        storeIpMode("web", IpMode.UNSUPPORTED);
+        assertEquals(IpMode.UNSUPPORTED, ipMode("web"));
+    }
+
+    @Test
+    void newLeaderWithAFastClockShortensNoDrain() {
+        scenario.apply("web", spec());
+        scenario.removeNode("b");
+        scenario.settle();
+
+        scenario.now = scenario.now.plus(Duration.ofHours(1));
+        scenario.restart(Scenario.SETTINGS);
+        scenario.advance(Scenario.DRAIN.minusSeconds(1));
+        assertEquals(List.of("a_10.60.1.1", "b_10.60.1.2 drained"), members());
+        scenario.advance(Duration.ofSeconds(1));
+        assertEquals(List.of("a_10.60.1.1"), members());
+    }
+
     @Test
     void affinityHasItsOwnPoolAndIsCapped() {
         scenario.apply("plain", spec());
@@ -264,7 +319,7 @@ class ReconcilerTest {
     void changeOfTypeReleasesEverythingButAnotherImplementationsAddress() {
         scenario.apply("web", spec());
         KubeService old = scenario.service("web");
-        List<IpAddress> theirs = List.of(IpAddress.parse("192.0.2.1"));
+        var theirs = List.of(new Ingress(IpAddress.parse("192.0.2.1"), IpMode.PROXY));
         scenario.store(new KubeService(
                 old.id(),
                 old.uid(),

@@ -80,6 +80,11 @@ final class Scenario {
 
     /** The first pool is automatic, and the second manual. */
     static Settings settings(String automatic, String manual) {
+        // A fixed check keeps the steps independent of the time at which a Node first passes.
+        return settings(automatic, manual, Optional.of(10_256));
+    }
+
+    static Settings settings(String automatic, String manual, Optional<Integer> proxyHealthPort) {
         AddressPool second = AddressPool.parse(manual);
         return new Settings(
                 "k",
@@ -87,7 +92,7 @@ final class Scenario {
                 List.of(second.name()),
                 ForwardingChoice.AUTO,
                 Optional.empty(),
-                10_256,
+                proxyHealthPort,
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(1),
                 DRAIN);
@@ -123,6 +128,7 @@ final class Scenario {
         inventory.load(api.snapshot());
         services.values().forEach(inventory::put);
         nodes.values().forEach(inventory::put);
+        inventory.beginLeading(now);
     }
 
     void install(String uid) {
