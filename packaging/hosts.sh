@@ -87,10 +87,10 @@ on() {
 }
 started() { [[ $(on "$1" systemctl is-system-running 2> /dev/null) =~ running|degraded ]]; }
 
-await() { # SECONDS COMMAND...
-  local -r until=$((SECONDS + $1))
+await() { # USUAL_SECONDS COMMAND...: the limit is five minutes later, and only ends a hang
+  local -r until=$((SECONDS + $1 + 300))
   until "${@:2}" > "$work/awaited" 2>&1; do
-    ((SECONDS < until)) || { tail -n 30 "$work/awaited" >&2; die "timed out after $1 s: ${*:2}"; }
+    ((SECONDS < until)) || { tail -n 30 "$work/awaited" >&2; die "gave up waiting for: ${*:2}"; }
     pause 0.5
   done
 }

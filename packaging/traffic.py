@@ -29,7 +29,8 @@ class Datagrams:
 
     def __init__(self, target: tuple[str, int]) -> None:
         self.open: collections.OrderedDict[int, float] = collections.OrderedDict()
-        self.settled = self.lost = 0
+        self.settled = 0
+        self.lost: set[int] = set()
         self.sockets: list[socket.socket] = []
         for _ in range(SOCKETS):
             sock = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
@@ -48,6 +49,7 @@ class Datagrams:
                 continue  # a port was unreachable: the datagram is lost like any other
             if self.open.pop(number, None) is not None:
                 self.settled += 1
+            self.lost.discard(number)  # a late response is no loss
 
     async def send(self) -> None:
         number, due = 0, time.monotonic()
@@ -69,9 +71,8 @@ class Datagrams:
         late = 0
         oldest = time.monotonic() - RESPONSE_SECONDS
         while self.open and next(iter(self.open.values())) < oldest:
-            self.open.popitem(last=False)
+            self.lost.add(self.open.popitem(last=False)[0])
             late += 1
-        self.lost += late
         self.settled += late
         return late
 
@@ -111,7 +112,7 @@ async def main(address: str, udp: str, tcp: str, file: str) -> None:
         if late:
             log("%d datagrams got no response within %.0f s" % (late, RESPONSE_SECONDS))
         with open(file + ".new", "w") as out:
-            print(datagrams.settled, datagrams.lost, connections.opened, connections.broken, file=out)
+            print(datagrams.settled, len(datagrams.lost), connections.opened, connections.broken, file=out)
         os.replace(file + ".new", file)
 
 

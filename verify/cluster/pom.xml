@@ -113,7 +113,7 @@
                 <TESTCONTAINERS_HOST_OVERRIDE>127.0.0.1</TESTCONTAINERS_HOST_OVERRIDE>
               </environmentVariables>
               <systemPropertyVariables>
-                <junit.jupiter.execution.timeout.default>180 s</junit.jupiter.execution.timeout.default>
+                <junit.jupiter.execution.timeout.default>${tests.timeout}</junit.jupiter.execution.timeout.default>
                 <!-- Classes run in parallel as far as their locks on the lab allow, in the order of their @Order. -->
                 <junit.jupiter.execution.parallel.enabled>${tests.parallel}</junit.jupiter.execution.parallel.enabled>
                 <junit.jupiter.execution.parallel.mode.default>same_thread</junit.jupiter.execution.parallel.mode.default>

@@ -20,7 +20,7 @@ const values = argumentsOf(
     member: { type: 'string', multiple: true, default: ['10.20.0.2:8090', '10.20.0.3:8090'] },
     // Before the drain, while drained, and before all is deleted.
     'pause-seconds': { type: 'string', default: '0' },
-    patience: { type: 'string', default: '30' },
+    patience: { type: 'string', default: '120' },
   },
   '[--pool NAME] [--vip ADDRESS:PORT] [--segment NAME --prefix NETWORK] [--member ADDRESS:PORT]... [--pause-seconds N] [--patience SECONDS]',
 );

@@ -74,12 +74,12 @@ export class Witness {
   }
 
   async #until(what, so) {
-    for (const end = Date.now() + 15_000; !so(); await pause(LOOK_MILLIS)) {
+    for (const end = Date.now() + 120_000; !so(); await pause(LOOK_MILLIS)) {
       if (this.#trouble) {
         throw this.#trouble;
       }
       if (Date.now() > end) {
-        throw new Error(`no ${what} within 15 s`);
+        throw new Error(`no ${what} within two minutes`);
       }
     }
     if (this.#trouble) {

@@ -12,7 +12,7 @@ import { parseArgs } from 'node:util';
 import { chromium } from 'playwright-core';
 
 const QUIET = ['--disable-background-networking', '--disable-component-update', '--disable-sync', '--disable-quic', '--no-first-run'];
-const TIMEOUT_MILLIS = 30_000;
+const TIMEOUT_MILLIS = 120_000;
 
 /** Finds a program on the PATH. */
 function onPath(program) {

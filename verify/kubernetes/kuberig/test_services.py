@@ -77,7 +77,7 @@ class Forwarding(Scenario):
             vip = service.vip()
             self.await_weights(service, pods)
             until("all clients to be served", lambda: [traffic.request(vip, source=source) for source in SOURCES])
-            chosen = [frozenset(traffic.request(vip, source=source).pod for _ in range(8)) for source in SOURCES]
+            chosen = [frozenset(traffic.request(vip, source=source, timeout=120).pod for _ in range(8)) for source in SOURCES]
             self.assertEqual({1}, {len(names) for names in chosen}, chosen)
             self.assertGreater(len(set(chosen)), 1)
 
@@ -164,6 +164,6 @@ class RollingReplacement(Scenario):
 
     def assert_even_load(self, vip: str, pods: list[Pod]) -> None:
         """With equal weights, the pod that is alone on its worker would get half. The tolerance is five standard deviations."""
-        counts = Counter(traffic.request(vip, timeout=20).pod for _ in range(600))
+        counts = Counter(traffic.request(vip, timeout=120).pod for _ in range(600))
         for pod in pods:
             self.assertAlmostEqual(0.25, counts[pod.name] / 600, delta=0.09, msg=counts)

@@ -12,7 +12,7 @@ class Reply(NamedTuple):
     client: str
 
 
-def connect(address: str, port: int = 80, kind: int = socket.SOCK_STREAM, source: Host = SOURCES[0], timeout: float = 20) -> socket.socket:
+def connect(address: str, port: int = 80, kind: int = socket.SOCK_STREAM, source: Host = SOURCES[0], timeout: float = 120) -> socket.socket:
     connection = socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, kind)
     try:
         connection.settimeout(timeout)

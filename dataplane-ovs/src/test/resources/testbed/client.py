@@ -17,12 +17,14 @@ family = socket.AF_INET6 if ":" in source else socket.AF_INET
 number, count = int(number), int(count)
 # A virtual machine without acceleration is slow.
 SLOWNESS = float(os.environ.get("SLOWNESS", "1"))
+# The default is for a caller that retries, or expects no response.
+TIMEOUT_SECONDS = float(os.environ.get("TIMEOUT_SECONDS", 0.5 * SLOWNESS))
 payload = b"x" * (int(more[0]) if more else 8)
 
 
 def opened(socket_kind, protocol=0):
     made = socket.socket(family, socket_kind, protocol)
-    made.settimeout(0.5 * SLOWNESS)
+    made.settimeout(TIMEOUT_SECONDS)
     made.bind((source, 0))
     return made
 
@@ -69,7 +71,7 @@ def ping():
     with opened(socket.SOCK_RAW, socket.IPPROTO_ICMP if v4 else socket.IPPROTO_ICMPV6) as s:
         plain = struct.pack("!BBHHH", request, 0, 0, identity, 1) + body
         s.sendto(plain[:2] + struct.pack("!H", checksum(plain)) + plain[4:], (destination, 0))
-        end = time.monotonic() + 0.5 * SLOWNESS
+        end = time.monotonic() + TIMEOUT_SECONDS
         while time.monotonic() < end:
             packet, peer = s.recvfrom(9000)
             message = packet[header_length(packet):]

@@ -2,6 +2,8 @@
 Holds connections and flows open. Orders come by lines, the answer says how many of those asked for were not served:
 
 open tcp|udp VIP COUNT [FIRST-PORT]   connects and talks
+try tcp|udp VIP COUNT [FIRST-PORT]    as open, but gives up soon
+reset VIP                             each is reset when it talks
 talk VIP                              all open ones to the VIP talk
 refused tcp|udp VIP PORT              nobody listens there, and the client is told
 close VIP fin|rst                     ends them
@@ -17,7 +19,9 @@ import socket
 import struct
 import sys
 
-TIMEOUT_SECONDS = 3 * float(os.environ.get("SLOWNESS", "1"))
+# Only ends a hang. SILENCE_SECONDS is for a reply that may never come.
+TIMEOUT_SECONDS = 120
+SILENCE_SECONDS = 3 * float(os.environ.get("SLOWNESS", "1"))
 kept = collections.defaultdict(list)
 
 
@@ -29,18 +33,20 @@ def talk(sock):
             raise OSError("another answer")
 
 
-def connect(transport, vip, port):
+def connect(transport, vip, port, timeout):
     family = socket.AF_INET6 if ":" in vip else socket.AF_INET
     sock = socket.socket(family, socket.SOCK_STREAM if transport == "tcp" else socket.SOCK_DGRAM)
-    sock.settimeout(TIMEOUT_SECONDS)
+    sock.settimeout(timeout)
     sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     if port:
         sock.bind((sys.argv[1 if family == socket.AF_INET else 2], port))
     sock.connect((vip, 80))
     if transport == "udp" and "FIRST_REPLY_MAY_BE_LOST" in os.environ:
         sock.send(b"hello")
+        sock.settimeout(SILENCE_SECONDS)
         with contextlib.suppress(TimeoutError):
             sock.recv(100)
+        sock.settimeout(timeout)
     talk(sock)
     return sock
 
@@ -65,6 +71,14 @@ def refused(transport, vip, port):
         except ConnectionRefusedError:
             return
         raise OSError("not refused")
+
+
+def reset(sock):
+    try:
+        talk(sock)
+    except ConnectionError:
+        return
+    raise OSError("not reset")
 
 
 def listen(sock):
@@ -111,16 +125,19 @@ def stray(sock, vip):
 
 for line in sys.stdin:
     order, *words = line.split()
-    if order == "open":
+    if order in ("open", "try"):
         transport, vip, count = words[0], words[1], int(words[2])
         first = int(words[3]) if len(words) > 3 else 0
+        timeout = TIMEOUT_SECONDS if order == "open" else SILENCE_SECONDS
         bad = sum(
-            failed(lambda n=n: kept[vip].append(connect(transport, vip, first and first + n))) for n in range(count)
+            failed(lambda n=n: kept[vip].append(connect(transport, vip, first and first + n, timeout))) for n in range(count)
         )
     elif order == "refused":
         bad = failed(lambda: refused(words[0], words[1], int(words[2])))
     elif order == "talk":
         bad = sum(failed(lambda sock=sock: talk(sock)) for sock in kept[words[0]])
+    elif order == "reset":
+        bad = sum(failed(lambda sock=sock: reset(sock)) for sock in kept[words[0]])
     elif order in ("listen", "unreachable"):
         action = listen if order == "listen" else unreachable
         bad = sum(failed(lambda sock=sock: action(sock)) for sock in kept[words[0]])

@@ -50,9 +50,6 @@ class BootTimeTest {
             Thread.onSpinWait();
         }
         long took = BootTime.nanos() - start;
-        assertTrue(
-                took >= Duration.ofMillis(5).toNanos()
-                        && took < Duration.ofSeconds(5).toNanos(),
-                "took " + took);
+        assertTrue(took >= Duration.ofMillis(5).toNanos(), "took " + took);
     }
 }

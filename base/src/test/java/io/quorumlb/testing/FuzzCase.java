@@ -131,16 +131,24 @@ public final class FuzzCase<T> {
         return seeds.call();
     }
 
+    /** As {@link #fuzz}, without the limit on CPU time, which would make a test depend on the host. */
+    public boolean run(byte[] raw) throws Exception {
+        return run(raw, 1, Long.MAX_VALUE);
+    }
+
     /**
      * Parses an input and applies the oracle. Anything that this method throws is a finding.
      *
      * @param tolerance multiplies the limits; above 1 for instrumented code, which is slower and allocates more
      * @return false if the parser rejected the input
      */
-    public boolean run(byte[] raw, int tolerance) throws Exception {
+    public boolean fuzz(byte[] raw, int tolerance) throws Exception {
+        return run(raw, tolerance, tolerance * CPU_TIME_MAX.toNanos());
+    }
+
+    private boolean run(byte[] raw, int tolerance, long nanosMax) throws Exception {
         byte[] input = repair.apply(raw.clone());
         long bytesMax = tolerance * allocationMax.applyAsLong(input);
-        long nanosMax = tolerance * CPU_TIME_MAX.toNanos();
         for (int attempt = 1; ; attempt++) {
             long bytesBefore = THREADS.getCurrentThreadAllocatedBytes();
             long nanosBefore = THREADS.getCurrentThreadCpuTime();

@@ -18,7 +18,7 @@ class FuzzCaseTest {
     }
 
     private static boolean run(FuzzCase<?> parser, String input) throws Exception {
-        return parser.run(FuzzCase.utf8(input).getFirst(), 1);
+        return parser.run(FuzzCase.utf8(input).getFirst());
     }
 
     @Test

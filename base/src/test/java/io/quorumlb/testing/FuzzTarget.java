@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -33,7 +32,7 @@ public abstract class FuzzTarget {
 
     @Test
     public final void seedsAreAcceptedAndSavedFindingsPass() {
-        assertTimeoutPreemptively(Duration.ofMinutes(5), () -> {
+        assertTimeoutPreemptively(Await.HANG.multipliedBy(3), () -> {
             for (FuzzCase<?> parser : cases()) {
                 replay(parser);
             }
@@ -46,10 +45,10 @@ public abstract class FuzzTarget {
         for (int i = 0; i < seeds.size(); i++) {
             byte[] seed = seeds.get(i);
             String name = "seed %d of %s".formatted(i, parser.name());
-            assertTrue(assertDoesNotThrow(() -> parser.run(seed, 1), name), name + " is rejected");
+            assertTrue(assertDoesNotThrow(() -> parser.run(seed), name), name + " is rejected");
         }
         for (Path finding : files(findings(parser))) {
-            assertDoesNotThrow(() -> parser.run(Files.readAllBytes(finding), 1), finding.toString());
+            assertDoesNotThrow(() -> parser.run(Files.readAllBytes(finding)), finding.toString());
         }
     }
 

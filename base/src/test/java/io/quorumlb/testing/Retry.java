@@ -6,7 +6,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Retries an operation that may fail at once, so that a fixed number of attempts would cover no time. */
 public final class Retry {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Await.HANG;
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private Retry() {}

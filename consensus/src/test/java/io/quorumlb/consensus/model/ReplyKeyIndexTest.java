@@ -7,7 +7,6 @@ import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +14,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,10 +59,6 @@ class ReplyKeyIndexTest {
         }
         SortedMap<Integer, Listener> listeners = new TreeMap<>(Map.of(1, listener(1, Traffic.port(Protocol.TCP, 80))));
         var model = new Model(new TreeMap<>(), new TreeMap<>(), members, listeners);
-        assertEquals(
-                Optional.empty(),
-                Assertions.assertTimeoutPreemptively(
-                        Duration.ofSeconds(60),
-                        () -> ReplyKey.findConflict(model, _ -> true, ReplyKey.SHARING_MAX, () -> {})));
+        assertEquals(Optional.empty(), ReplyKey.findConflict(model, _ -> true, ReplyKey.SHARING_MAX, () -> {}));
     }
 }

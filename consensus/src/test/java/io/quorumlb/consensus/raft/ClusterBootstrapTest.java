@@ -24,6 +24,7 @@ import io.quorumlb.consensus.webhook.Webhooks;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.consensus.wire.StateDigest;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -247,7 +248,7 @@ class ClusterBootstrapTest {
 
                 // One that was lost comes back with its old folder.
                 lost.open();
-                RejectedPeer refused = strangers.poll(20, TimeUnit.SECONDS);
+                RejectedPeer refused = strangers.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS);
                 assertTrue(refused != null && refused.message().contains("'lbnode reset'"), () -> "told " + refused);
                 assertTrue(recovered.confirmed());
                 assertEquals(before, lost.state());

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.raft;
 
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -7,7 +8,7 @@ import java.util.function.Supplier;
 
 /** Wakes the threads that wait for a condition. */
 final class ConditionSignal {
-    private static final Duration DEADLINE = Duration.ofSeconds(20);
+    private static final Duration DEADLINE = Await.HANG;
 
     synchronized void ring() {
         notifyAll();

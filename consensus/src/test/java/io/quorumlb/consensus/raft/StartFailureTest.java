@@ -9,6 +9,7 @@ import io.quorumlb.consensus.log.LogFault;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.proto.v1.ClusterSnapshot;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,7 +18,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -63,7 +63,7 @@ class StartFailureTest {
         List<Thread> left =
                 keepingTheJvm().filter(Predicate.not(before::contains)).toList();
         for (Thread thread : left) {
-            assertTrue(thread.join(Duration.ofSeconds(10)), () -> thread + " would keep the process alive");
+            assertTrue(thread.join(Await.HANG), () -> thread + " would keep the process alive");
         }
         assertEquals(fault, error.fault());
         return String.valueOf(error.getMessage());

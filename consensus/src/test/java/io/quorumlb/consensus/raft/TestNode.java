@@ -7,6 +7,7 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RejectedPeer;
+import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Retry;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One node of a test cluster: a Raft log that can be closed and reopened, and the events that it delivered. */
 final class TestNode {
-    static final Duration DEADLINE = Duration.ofSeconds(20);
+    static final Duration DEADLINE = Await.HANG;
 
     private final RaftSettings settings;
     private final RaftTuning tuning;

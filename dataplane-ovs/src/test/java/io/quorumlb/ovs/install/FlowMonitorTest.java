@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ class FlowMonitorTest {
     }
 
     private void awaitNotice() throws InterruptedException {
-        assertTrue(notices.poll(30, TimeUnit.SECONDS) != null, "no notice within 30 s");
+        assertTrue(notices.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS) != null, "no notice within 30 s");
     }
 
     @Test
@@ -80,7 +81,9 @@ class FlowMonitorTest {
             awaitNotice();
 
             ovs.kill();
-            assertTrue(lost.poll(30, TimeUnit.SECONDS) != null, "the end of the connection was not said");
+            assertTrue(
+                    lost.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS) != null,
+                    "the end of the connection was not said");
             ovs.restart();
             assertEquals(0, datapath.readBack().own().size());
             ovs.ofctl("add-flow", "table=99,priority=7,actions=drop");

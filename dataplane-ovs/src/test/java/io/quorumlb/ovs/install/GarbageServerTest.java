@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.ovs.openflow.SwitchWatcher;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
@@ -50,7 +51,7 @@ class GarbageServerTest {
     void garbageIsATypedErrorAndCounted(String name, String hex) throws IOException {
         byte[] answer = hex.isEmpty() ? noise() : HexFormat.of().parseHex(hex);
         try (var server = server();
-                var datapath = datapath(Duration.ofSeconds(5))) {
+                var datapath = datapath(Await.HANG)) {
             Thread serving = Thread.ofVirtual().start(() -> serve(server, answer));
             var failure = assertThrows(DatapathException.class, datapath::readBack, name);
             assertEquals(DatapathException.Outcome.UNREACHABLE, failure.outcome());
@@ -73,7 +74,7 @@ class GarbageServerTest {
             flood.position(start + question);
         }
         try (var server = server();
-                var datapath = datapath(Duration.ofSeconds(20))) {
+                var datapath = datapath(Await.HANG)) {
             Thread serving = Thread.ofVirtual().start(() -> serve(server, flood.array()));
             var failure = assertThrows(DatapathException.class, datapath::readBack);
             assertTrue(failure.getMessage().contains("does not read the replies"), failure.getMessage());
@@ -85,7 +86,7 @@ class GarbageServerTest {
     @Test
     void afterGarbageTheNextCallConnectsAnew() throws IOException {
         try (var server = server();
-                var datapath = datapath(Duration.ofSeconds(5))) {
+                var datapath = datapath(Await.HANG)) {
             for (int call = 1; call <= 3; call++) {
                 Thread serving = Thread.ofVirtual().start(() -> serve(server, noise()));
                 assertThrows(DatapathException.class, datapath::readBack);
@@ -108,7 +109,7 @@ class GarbageServerTest {
 
     @Test
     void anAbsentSocketIsAnErrorThatNamesIt() {
-        try (var datapath = datapath(Duration.ofSeconds(5))) {
+        try (var datapath = datapath(Await.HANG)) {
             var failure = assertThrows(DatapathException.class, datapath::readBack);
             assertTrue(failure.getMessage().contains("br0.mgmt"), failure.getMessage());
             assertEquals(DatapathException.Outcome.UNREACHABLE, failure.outcome());
@@ -117,7 +118,7 @@ class GarbageServerTest {
 
     @Test
     void aClosedDatapathStaysClosed() {
-        var datapath = datapath(Duration.ofSeconds(5));
+        var datapath = datapath(Await.HANG);
         datapath.close();
         var failure = assertThrows(DatapathException.class, datapath::readBack);
         assertTrue(failure.getMessage().contains("the datapath is closed"), failure.getMessage());

@@ -19,6 +19,7 @@ import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.ovs.unixctl.ControlSocket;
 import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
+import io.quorumlb.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -165,7 +166,7 @@ class OvsDatapathTest {
     static void assertCachedDecisionsAreGone(Path directory) throws DatapathException, UnixControlException {
         try (var datapath = new OvsDatapath(
                         new OvsBridge(directory, PrivateSwitch.BRIDGE), OURS, SwitchWatcher.none(), Optional::empty);
-                var control = UnixControl.open(ControlSocket.of(directory, "ovs-vswitchd"), Duration.ofSeconds(5))) {
+                var control = UnixControl.open(ControlSocket.of(directory, "ovs-vswitchd"), Await.HANG)) {
             for (int round = 0; round < 20; round++) {
                 Action action = round % 2 == 0 ? new Action.Output(2) : new Action.InPort();
                 var forward = new Flow(
@@ -286,7 +287,7 @@ class OvsDatapathTest {
             var _ = datapath.readBack();
             ovs.freeze();
             try {
-                assertTrue(lost.tryAcquire(30, TimeUnit.SECONDS));
+                assertTrue(lost.tryAcquire(Await.HANG.toSeconds(), TimeUnit.SECONDS));
                 assertFalse(datapath.connected());
             } finally {
                 ovs.thaw();

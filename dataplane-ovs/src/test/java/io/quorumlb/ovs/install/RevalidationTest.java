@@ -17,6 +17,7 @@ import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.ovs.unixctl.ControlSocket;
 import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
+import io.quorumlb.testing.Await;
 import io.quorumlb.testing.OvsTools;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -45,7 +46,7 @@ class RevalidationTest {
     @Test
     void aSwitchWithDatapathsOfTwoTypesIsWaitedForAsWell() throws DatapathException, UnixControlException {
         try (var ovs = new PrivateSwitch(directory);
-                var control = UnixControl.open(ControlSocket.of(directory, "ovs-vswitchd"), Duration.ofSeconds(5))) {
+                var control = UnixControl.open(ControlSocket.of(directory, "ovs-vswitchd"), Await.HANG)) {
             ovs.vsctl("add-br", "br1", "--", "set", "bridge", "br1", "datapath_type=netdev");
             var refused = assertThrows(UnixControlException.class, () -> control.call("revalidator/wait"));
             assertTrue(refused.rejected(), refused.getMessage());

@@ -12,6 +12,7 @@ import io.quorumlb.linux.NeighbourTable;
 import io.quorumlb.linux.NetworkInterfaces;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.testing.Await;
 import io.quorumlb.testing.OvsTools;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -85,7 +86,7 @@ class NeighboursTest {
         try (var in = process.outputWriter()) {
             in.write(lines);
         }
-        assertTrue(process.waitFor(10, TimeUnit.SECONDS));
+        assertTrue(process.waitFor(Await.HANG.toSeconds(), TimeUnit.SECONDS));
         assertEquals(0, process.exitValue());
     }
 
@@ -95,7 +96,7 @@ class NeighboursTest {
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start();
-            return process.waitFor(10, TimeUnit.SECONDS) && process.exitValue() == 0;
+            return process.waitFor(Await.HANG.toSeconds(), TimeUnit.SECONDS) && process.exitValue() == 0;
         } catch (IOException _) {
             return false;
         }

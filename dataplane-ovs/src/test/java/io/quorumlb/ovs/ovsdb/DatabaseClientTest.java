@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.quorumlb.ovs.flow.SwitchDatabase;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
+import io.quorumlb.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +39,7 @@ class DatabaseClientTest {
     private SwitchDatabase await(String what, Predicate<SwitchDatabase> wanted) throws InterruptedException {
         Optional<SwitchDatabase> last = Optional.empty();
         for (int i = 0; i < 50; i++) {
-            SwitchDatabase next = said.poll(30, TimeUnit.SECONDS);
+            SwitchDatabase next = said.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             if (next == null) {
                 break;
             }
@@ -114,14 +115,14 @@ class DatabaseClientTest {
     @Test
     void saysThatThereIsNoDatabaseAndFindsItWhenItComes() throws InterruptedException {
         try (var _ = open("br1")) {
-            String reason = failed.poll(30, TimeUnit.SECONDS);
+            String reason = failed.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             assertTrue(reason != null && reason.contains("db.sock: cannot connect"), () -> "" + reason);
             try (var _ = new PrivateSwitch(directory)) {
                 SwitchDatabase found = await("an answer", _ -> true);
                 assertEquals(Optional.empty(), found.bridge());
                 failed.clear();
             }
-            String gone = failed.poll(30, TimeUnit.SECONDS);
+            String gone = failed.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             assertTrue(gone != null && gone.contains("closed the connection"), () -> "" + gone);
         }
     }

@@ -2,7 +2,6 @@ package io.quorumlb.ovs.ovsdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -25,7 +24,6 @@ import tools.jackson.databind.json.JsonMapper;
 /** Any input from the database either updates rows or closes the connection with a reason. */
 class DatabaseFuzzTest extends FuzzTarget {
     private static final List<byte[]> REAL = Captures.texts("ovsdb-3.1.json");
-    private static final Duration NET = Duration.ofMinutes(1);
 
     @Override
     public List<FuzzCase<?>> cases() {
@@ -75,8 +73,7 @@ class DatabaseFuzzTest extends FuzzTarget {
              "Port":{"x":{"new":{"interfaces":%s}}},
              "Interface":{"x":{"new":{"name":"p","type":"","ofport":1,"error":"","link_state":"up","mac_in_use":""}}}}
             """.formatted(set, set)));
-        var refused = assertTimeoutPreemptively(
-                NET, () -> assertThrows(MalformedDatabaseException.class, () -> rows.view("br0")));
+        var refused = assertThrows(MalformedDatabaseException.class, () -> rows.view("br0"));
         assertEquals("bridge br0 refers to more than 16384 interfaces", refused.getMessage());
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.ovs.flow.SwitchDatabase;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
@@ -60,7 +61,7 @@ class GarbageDatabaseTest {
         try (var server = server();
                 var _ = open()) {
             Thread serving = Thread.ofVirtual().start(() -> serve(server, sent));
-            String reason = failed.poll(30, TimeUnit.SECONDS);
+            String reason = failed.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             assertTrue(reason != null && reason.contains(expected.strip()), () -> name + ": " + reason);
             assertEquals(List.of(), List.copyOf(said), name);
             serving.interrupt();
@@ -72,7 +73,7 @@ class GarbageDatabaseTest {
         try (var server = server();
                 var _ = open()) {
             Thread serving = Thread.ofVirtual().start(() -> serve(server, EMPTY));
-            SwitchDatabase database = said.poll(30, TimeUnit.SECONDS);
+            SwitchDatabase database = said.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             assertTrue(database != null && database.bridge().isEmpty(), () -> "" + database);
             serving.interrupt();
         }

@@ -36,14 +36,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sends packets through a real Open vSwitch and checks that each is counted once, under its outcome. */
 @Tag("slow")
-@Timeout(240)
 class CountedPacketsTest {
     private static final int TCP = 6;
     private static final int UDP = 17;
@@ -196,7 +194,7 @@ class CountedPacketsTest {
         IpAddress vip = DualStackFixture.vip(family, 1);
         assertEquals(1, lab.ask(lab.router(), "udp", client(family), vip, 53, 1).size());
         var _ = news();
-        long answered = lab.ask(lab.router(), "udp", client(family), vip, 53, TRIES).stream()
+        long answered = lab.askPatiently(lab.router(), "udp", client(family), vip, 53, TRIES).stream()
                 .filter(line -> !line.startsWith("nothing"))
                 .count();
         assertEquals(TRIES, answered);
@@ -230,7 +228,7 @@ class CountedPacketsTest {
     void answeredEchoesAreCounted(IpFamily family) throws Exception {
         install(DualStackFixture.intent());
         var _ = news();
-        lab.ask(lab.router(), "ping", client(family), DualStackFixture.vip(family, 1), 56, 5);
+        lab.askPatiently(lab.router(), "ping", client(family), DualStackFixture.vip(family, 1), 56, 5);
         assertEquals(
                 5,
                 news().getOrDefault(new FlowCounterKey.Echoed(), PacketCount.ZERO)

@@ -31,14 +31,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks the client's view of a listener with an empty pool, with real kernels and a real Open vSwitch. */
 @Tag("slow")
-@Timeout(240)
 class EmptyPoolPacketsTest {
     private static final int TRIES = 12;
 

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,7 +39,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real connections through a real switch, while a member is drained and comes back. */
 @Tag("slow")
-@Timeout(180)
 public class HandoverPacketsTest {
     private static final int PORT = 9050;
     private static final List<Integer> NETWORKS = List.of(20, 30);

@@ -15,6 +15,7 @@ import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
+import io.quorumlb.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** While slots change hands, a trace and the prediction both name the member that a first packet reaches. */
 @Tag("slow")
 class HandoverTraceTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Await.HANG;
     private static final int PACKETS = 12;
 
     @ParameterizedTest(name = "{0}, {1}, protocol {2}, learning: {4}")

@@ -22,14 +22,12 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** ICMP errors from routers and members reach the original sender as if there were no load balancer in between. */
 @Tag("slow")
-@Timeout(120)
 class IcmpErrorPacketsTest {
     private static final int PORT = 7777;
     private static final int BYTES = 1_000_000;

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +35,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Real packets of real kernels through a real Open vSwitch, the same in both families. */
 @Tag("slow")
-@Timeout(240)
 public class RealPacketsTest {
     private static final int TCP = 6;
     private static final int UDP = 17;
@@ -107,7 +105,7 @@ public class RealPacketsTest {
         int pool = DualStackFixture.pool(family, role);
         Set<Integer> members = new TreeSet<>();
         for (String line :
-                lab.ask(lab.router(), protocol == TCP ? "tcp" : "udp", client(family), address, port, TRIES)) {
+                lab.askPatiently(lab.router(), protocol == TCP ? "tcp" : "udp", client(family), address, port, TRIES)) {
             int ownPort = line.startsWith("nothing") ? 0 : Integer.parseInt(line.substring(0, line.indexOf(' ')));
             var tuple = new Tuple(client(family), address, protocol, ownPort, port);
             int slot = SlotFormula.slot(function, HashFields.FIVE_TUPLE, tuple, pool, DualStackFixture.SLOTS);
@@ -150,7 +148,8 @@ public class RealPacketsTest {
                                         only(family, Role.EVERYTHING).address(),
                                         DualStackLab.PROTOCOL,
                                         client(family))),
-                lab.ask(lab.router(), "ip", client(family), DualStackFixture.vip(family, 3), DualStackLab.PROTOCOL, 5));
+                lab.askPatiently(
+                        lab.router(), "ip", client(family), DualStackFixture.vip(family, 3), DualStackLab.PROTOCOL, 5));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -171,7 +170,7 @@ public class RealPacketsTest {
     private static void echoed(Namespace from, IpAddress source, IpAddress destination, int bytes) {
         assertEquals(
                 Collections.nCopies(3, "0 echoed"),
-                lab.ask(from, "ping", source, destination, bytes, 3),
+                lab.askPatiently(from, "ping", source, destination, bytes, 3),
                 () -> "%d bytes from %s to %s".formatted(bytes, source, destination));
     }
 
@@ -204,7 +203,7 @@ public class RealPacketsTest {
                 && installed.flow().key().priority() == 990
                 && installed.flow().key().toString().contains(family == IpFamily.IPV4 ? "arp" : "icmp6");
         long before = counted(answers);
-        assertEquals(List.of("80 of 80"), lab.ask(lab.router(), "steady", client(family), vip, 53, 8));
+        assertEquals(List.of("80 of 80"), lab.askPatiently(lab.router(), "steady", client(family), vip, 53, 8));
         long rounds = counted(answers) - before;
         assertTrue(rounds >= 8, () -> "questions answered in 8 s: " + rounds);
         confirmed(lab.router(), "eth10", vip, DualStackFixture.own(10).toString());

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,7 +37,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Two VIPs share one port of each member, on two nodes with the level 1 flows. Requests pass one node, and replies arrive at either. */
 @Tag("slow")
-@Timeout(60)
 public class SharedPortPacketsTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it
@@ -174,7 +172,7 @@ public class SharedPortPacketsTest {
             for (int vip : TwoNodes.BOTH) {
                 int port = 25_000 + vip;
                 assertEquals(0, client.does("open tcp %s 1 %d", DualStackFixture.vip(family, vip), port));
-                assertEquals(1, client.does("open tcp %s 1 %d", DualStackFixture.vip(family, 3 - vip), port));
+                assertEquals(1, client.does("try tcp %s 1 %d", DualStackFixture.vip(family, 3 - vip), port));
                 assertEquals(0, client.does("talk %s", DualStackFixture.vip(family, vip)));
                 assertEquals(0, client.does("close %s rst", DualStackFixture.vip(family, vip)));
             }

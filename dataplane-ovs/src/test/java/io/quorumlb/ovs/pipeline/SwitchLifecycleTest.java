@@ -17,12 +17,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fingerprints, tampers with and restarts a switch while it forwards real packets. */
 @Tag("slow")
-@Timeout(120)
 public class SwitchLifecycleTest {
     private static final int TRIES = 10;
     private static final MacAddress ANY = new MacAddress(0x0200_0000_0001L);

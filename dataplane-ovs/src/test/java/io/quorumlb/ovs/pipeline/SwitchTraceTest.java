@@ -20,8 +20,8 @@ import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.ovs.unixctl.ControlSocket;
 import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
+import io.quorumlb.testing.Await;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -78,7 +78,7 @@ class SwitchTraceTest {
                     "type=dummy",
                     "ofport_request=" + port);
         }
-        control = UnixControl.open(ControlSocket.of(directory, "ovs-vswitchd"), Duration.ofSeconds(10));
+        control = UnixControl.open(ControlSocket.of(directory, "ovs-vswitchd"), Await.HANG);
     }
 
     @AfterAll

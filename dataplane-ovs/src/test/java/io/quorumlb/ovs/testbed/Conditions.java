@@ -1,12 +1,13 @@
 package io.quorumlb.ovs.testbed;
 
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
 /** Polls the state of real switches. */
 public final class Conditions {
-    private static final Duration LIMIT = Duration.ofSeconds(20).multipliedBy(FlatNetwork.SLOWNESS);
+    private static final Duration LIMIT = Await.HANG;
     private static final Duration INTERVAL = Duration.ofMillis(50);
 
     private Conditions() {}

@@ -10,6 +10,7 @@ import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.pipeline.Cookie;
 import io.quorumlb.ovs.testbed.DualStackFixture.Role;
+import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Namespace;
 import io.quorumlb.testing.OvsTools;
 import java.io.IOException;
@@ -227,7 +228,7 @@ public final class DualStackLab implements AutoCloseable {
                 new OvsBridge(
                         directory,
                         PrivateSwitch.BRIDGE,
-                        Duration.ofSeconds(5).multipliedBy(SLOWNESS),
+                        Await.HANG,
                         Duration.ofSeconds(2).multipliedBy(SLOWNESS)),
                 new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
                 SwitchWatcher.none(),
@@ -280,7 +281,17 @@ public final class DualStackLab implements AutoCloseable {
 
     /** Lets a client in a namespace ask, as {@code client.py} says; returns its lines. */
     public List<String> ask(Namespace from, Object... arguments) {
-        var command = new ArrayList<>(List.of(PYTHON, script("client.py")));
+        return runClient(from, List.of(), arguments);
+    }
+
+    /** As {@link #ask}, for requests that must get a response, however late. */
+    public List<String> askPatiently(Namespace from, Object... arguments) {
+        return runClient(from, List.of("env", "TIMEOUT_SECONDS=" + Await.HANG.toSeconds()), arguments);
+    }
+
+    private List<String> runClient(Namespace from, List<String> prefix, Object... arguments) {
+        var command = new ArrayList<>(prefix);
+        command.addAll(List.of(PYTHON, script("client.py")));
         for (Object argument : arguments) {
             command.add(argument.toString());
         }

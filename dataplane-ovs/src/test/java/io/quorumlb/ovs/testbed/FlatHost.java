@@ -2,6 +2,7 @@ package io.quorumlb.ovs.testbed;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Namespace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,7 +26,7 @@ public final class FlatHost implements AutoCloseable {
     public static final String REFUSED = "ConnectionRefusedError";
 
     /** The time to wait for a response that must arrive, even on an overloaded host. */
-    private static final double LONG_SECONDS = 20.0 * FlatNetwork.SLOWNESS;
+    private static final double LONG_SECONDS = (double) Await.HANG.toSeconds();
 
     /** The time to wait for a response that must not arrive. */
     private static final double SHORT_SECONDS = 0.4 * FlatNetwork.SLOWNESS;

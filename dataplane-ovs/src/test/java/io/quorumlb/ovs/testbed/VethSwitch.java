@@ -3,12 +3,12 @@ package io.quorumlb.ovs.testbed;
 import io.quorumlb.ovs.unixctl.ControlSocket;
 import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
+import io.quorumlb.testing.Await;
 import io.quorumlb.testing.OvsTools;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -86,7 +86,7 @@ public final class VethSwitch implements AutoCloseable {
 
     /** Opens its control socket. */
     public UnixControl control() throws UnixControlException {
-        return UnixControl.open(ControlSocket.of(directory.path(), "ovs-vswitchd"), Duration.ofSeconds(10));
+        return UnixControl.open(ControlSocket.of(directory.path(), "ovs-vswitchd"), Await.HANG);
     }
 
     /** Kills ovs-vswitchd and starts it again at once. */

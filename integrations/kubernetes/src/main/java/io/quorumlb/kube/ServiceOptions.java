@@ -72,7 +72,8 @@ final class ServiceOptions {
     @Option(
             names = "--proxy-health-port",
             paramLabel = "PORT",
-            description = "Check Nodes only by kube-proxy's /healthz on this port. Default: port 10256, or the kubelet if no Node passes.")
+            description =
+                    "Check Nodes only by kube-proxy's /healthz on this port. Default: port 10256, or the kubelet if no Node passes.")
     Optional<Integer> proxyHealthPort = Optional.empty();
 
     @Option(

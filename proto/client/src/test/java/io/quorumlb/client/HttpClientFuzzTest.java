@@ -41,7 +41,7 @@ class HttpClientFuzzTest extends FuzzTarget {
     void announcedLengthAllocatesNothing() throws Exception {
         byte[] response = FuzzCase.utf8("HTTP/1.1 200 OK\r\nContent-Length: 16000000\r\n\r\n")
                 .getFirst();
-        assertFalse(cases().getFirst().run(response, 1));
+        assertFalse(cases().getFirst().run(response));
     }
 
     private static Response read(byte[] input, int pieceBytes) throws IOException {

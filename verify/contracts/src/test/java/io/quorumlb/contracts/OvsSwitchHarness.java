@@ -14,6 +14,7 @@ import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.Verdict;
+import io.quorumlb.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,7 +24,7 @@ import java.util.stream.Collectors;
 
 /** A real Open vSwitch under the control of a contract test. */
 final class OvsSwitchHarness implements SwitchHarness {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration LIMIT = Await.HANG;
 
     private static final Pattern SENT = Pattern.compile("tx pkts=(\\d+)");
 

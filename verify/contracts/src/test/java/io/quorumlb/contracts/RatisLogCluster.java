@@ -7,6 +7,7 @@ import io.quorumlb.consensus.raft.LogStart;
 import io.quorumlb.consensus.raft.RaftSettings;
 import io.quorumlb.consensus.raft.RaftStartException;
 import io.quorumlb.consensus.raft.TunedLogs;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +30,7 @@ import java.util.function.Supplier;
  * them. Partition nodes only before any node has been restarted.
  */
 final class RatisLogCluster implements LogCluster {
-    private static final Duration DEADLINE = Duration.ofSeconds(40);
+    private static final Duration DEADLINE = Await.HANG;
     private static final long SEGMENT_BYTES = 4096;
 
     /** A dozen servers in a cold JVM on a busy machine take up to 1.5 s for an answer: that must not cost a leader its place. */

@@ -28,7 +28,7 @@ final class StatusCodec {
         return new PublishedStatus(
                 ingress.stream()
                         .flatMap(entry -> KubeCodec.address(entry.getIp()).stream()
-.map(address -> new PublishedStatus.Ingress(address, mode(entry))))
+                                .map(address -> new PublishedStatus.Ingress(address, mode(entry))))
                         .toList(),
                 ingress.stream()
                         .limit(1)

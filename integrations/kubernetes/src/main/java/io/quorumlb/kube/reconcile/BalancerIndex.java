@@ -161,11 +161,10 @@ final class BalancerIndex {
         String name = listener.getName();
         byVip.set(vip(listener), name, entry);
         dirty.mark(new Key.OfAddress(vip(listener)));
-        pools(listener)
-                .forEach(pool -> {
-                    byPool.set(pool, name, entry);
-                    markPool(pool);
-                });
+        pools(listener).forEach(pool -> {
+            byPool.set(pool, name, entry);
+            markPool(pool);
+        });
         ownership.service(listener.getLabelsMap()).ifPresent(id -> {
             byService.set(id, name, entry);
             if (!shareKey(listener).isEmpty()) {

@@ -57,7 +57,8 @@ final class PoolReconciler {
                     Site.newBuilder().addAllMembers(changed).build());
         }
         List<Member> kept = current.values().stream()
-                .filter(member -> inventory.drainEnd(member.getLabelsMap())
+                .filter(member -> inventory
+                        .drainEnd(member.getLabelsMap())
                         .map(now::isBefore)
                         .orElse(true))
                 .toList();
@@ -75,7 +76,8 @@ final class PoolReconciler {
 
     /** Returns the step that is due first. The second one is no write. */
     private static Step earlier(Step first, Step second) {
-        boolean later = first instanceof Step.Wait(var one) && second instanceof Step.Wait(var other) && one.isAfter(other);
+        boolean later =
+                first instanceof Step.Wait(var one) && second instanceof Step.Wait(var other) && one.isAfter(other);
         return later || first instanceof Step.Done ? second : first;
     }
 
@@ -129,7 +131,8 @@ final class PoolReconciler {
                 .setAdmin(AdminState.ADMIN_STATE_DRAINED)
                 .putLabels(
                         Ownership.DRAIN_END,
-                        Ownership.text(Ownership.time(member.getLabelsMap(), Ownership.DRAIN_END).orElse(end)))
+                        Ownership.text(Ownership.time(member.getLabelsMap(), Ownership.DRAIN_END)
+                                .orElse(end)))
                 .build();
     }
 }

@@ -22,12 +22,12 @@ final class Pools {
     private Pools() {}
 
     /** Returns the pool. Services share one unless they need their own health check or affinity. */
-    static Pool desired(Inventory inventory, ServiceId id, ServiceSpec spec, IpFamily family, Instant now) throws Rejection {
+    static Pool desired(Inventory inventory, ServiceId id, ServiceSpec spec, IpFamily family, Instant now)
+            throws Rejection {
         Settings settings = inventory.settings();
         Forwarding mode = mode(inventory, id, spec, family);
         Ownership ownership = inventory.ownership();
-        int port =
-                spec.local() ? spec.healthCheckNodePort() : NodeCheck.proxyPort(settings);
+        int port = spec.local() ? spec.healthCheckNodePort() : NodeCheck.proxyPort(settings);
         boolean shared = !spec.local() && spec.affinity().isZero();
         String suffix = Ownership.text(family) + (mode == Forwarding.FORWARDING_DIRECT ? "-direct-" : "-snat-") + port;
         String name = shared ? ownership.name("nodes-" + suffix) : ownership.name(id, suffix);

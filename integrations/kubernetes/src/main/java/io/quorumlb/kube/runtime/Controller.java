@@ -155,9 +155,7 @@ public final class Controller {
             case Step.Wait(var until) -> {
                 queue.resetBackoff(key);
                 queue.addAt(
-                        key,
-                        System.nanoTime()
-                                + Duration.between(now(), until).toNanos());
+                        key, System.nanoTime() + Duration.between(now(), until).toNanos());
             }
             case Step.Keep(var reason) -> LOG.warn("event=orphan-kept {} {}", key, reason);
             case Step.Write write -> write(key, write);

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** An API server on loopback with one Lease and some Nodes. It accepts watches, and never sends anything on them. */
+/** An API server on loopback with one Lease and some Nodes. It accepts watches, and sends no change on them. */
 final class FakeApiServer implements AutoCloseable {
     private static final KubernetesSerialization JSON = new KubernetesSerialization();
 
@@ -92,6 +92,11 @@ final class FakeApiServer implements AutoCloseable {
             fail(exchange, 200);
         } else {
             exchange.sendResponseHeaders(200, 0);
+            // The client counts a streamed watch as open after its first event.
+            String bookmark = """
+                    {"type": "BOOKMARK", "object": {"apiVersion": "v1", "kind": "Node", "metadata": {"resourceVersion": "%d"}}}
+                    """.formatted(version);
+            exchange.getResponseBody().write(bookmark.getBytes(StandardCharsets.UTF_8));
             exchange.getResponseBody().flush();
         }
     }

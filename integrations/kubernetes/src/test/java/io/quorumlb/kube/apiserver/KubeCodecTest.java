@@ -103,7 +103,9 @@ class KubeCodecTest {
         service.setStatus(YAML.convertValue(
                 StatusCodec.patch(service, status, Instant.parse("2026-01-01T00:00:00.5Z")), ServiceStatus.class));
         assertEquals(status, StatusCodec.read(service));
-        assertEquals("Proxy", service.getStatus().getLoadBalancer().getIngress().getFirst().getIpMode());
+        assertEquals(
+                "Proxy",
+                service.getStatus().getLoadBalancer().getIngress().getFirst().getIpMode());
         assertEquals(
                 List.of("2020-01-01T00:00:00Z", "2021-01-01T00:00:00Z", "2026-01-01T00:00:00Z"),
                 service.getStatus().getConditions().stream()

@@ -44,6 +44,7 @@ import io.quorumlb.proto.v1.UpdatePoolRequest;
 import io.quorumlb.proto.v1.Vip;
 import io.quorumlb.proto.v1.VipState;
 import io.quorumlb.proto.v1.WaitForGenerationRequest;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -69,7 +70,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DevClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Await.HANG;
 
     private final DevPorts ports =
             new DevPorts(new DevPorts(21_000).nextFreeRange().orElseThrow());
@@ -106,8 +107,8 @@ class DevClusterTest {
                 .build();
         try {
             return call.with(
-                    ControlServiceGrpc.newBlockingStub(channel).withDeadlineAfter(15, TimeUnit.SECONDS),
-                    DevServiceGrpc.newBlockingStub(channel).withDeadlineAfter(15, TimeUnit.SECONDS));
+                    ControlServiceGrpc.newBlockingStub(channel).withDeadlineAfter(Await.HANG),
+                    DevServiceGrpc.newBlockingStub(channel).withDeadlineAfter(Await.HANG));
         } finally {
             channel.shutdownNow();
         }

@@ -34,11 +34,11 @@ import io.quorumlb.proto.v1.Vip;
 import io.quorumlb.proto.v1.VipMove;
 import io.quorumlb.proto.v1.VipState;
 import io.quorumlb.proto.v1.WriteOptions;
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -112,7 +112,7 @@ class OwnedVipApiTest {
     }
 
     private ControlServiceBlockingStub api(String node) {
-        return ControlServiceGrpc.newBlockingStub(channels.get(node)).withDeadlineAfter(30, TimeUnit.SECONDS);
+        return ControlServiceGrpc.newBlockingStub(channels.get(node)).withDeadlineAfter(Await.HANG);
     }
 
     /** On a busy host an election, or a node whose report is late, may reject a request. */

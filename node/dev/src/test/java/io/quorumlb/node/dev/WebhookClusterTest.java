@@ -16,6 +16,7 @@ import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.CreateWebhookRequest;
 import io.quorumlb.proto.v1.WebhookSettings;
 import io.quorumlb.proto.v1.WriteOptions;
+import io.quorumlb.testing.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -48,7 +49,7 @@ class WebhookClusterTest {
             while (true) {
                 try {
                     return call.apply(
-                            ControlServiceGrpc.newBlockingStub(channel).withDeadlineAfter(30, TimeUnit.SECONDS));
+                            ControlServiceGrpc.newBlockingStub(channel).withDeadlineAfter(Await.HANG));
                 } catch (StatusRuntimeException e) {
                     if (System.nanoTime() > end) {
                         throw e;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -96,8 +97,7 @@ class AsPathPrependTest {
     private static void awaitPaths(RealBird router, String... expected) throws Exception {
         long start = System.nanoTime();
         List<String> found = paths(router);
-        while (!found.equals(List.of(expected))
-                && System.nanoTime() - start < Duration.ofSeconds(20).toNanos()) {
+        while (!found.equals(List.of(expected)) && System.nanoTime() - start < Await.HANG.toNanos()) {
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
             found = paths(router);
         }

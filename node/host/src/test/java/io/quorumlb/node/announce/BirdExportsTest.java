@@ -8,6 +8,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.forwarding.state.RouteExports;
 import io.quorumlb.node.core.report.state.BgpSession;
+import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ class BirdExportsTest {
     private static final String SECOND = "10.99.0.11";
     private static final String IPV6 = "fd00:99::10";
     private static final SortedSet<IpAddress> VIPS = vips(FIRST, SECOND, IPV6);
-    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Duration LIMIT = Await.HANG;
 
     @TempDir
     private Path directory;

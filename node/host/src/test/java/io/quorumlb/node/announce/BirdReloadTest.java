@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ class BirdReloadTest {
             new TreeSet<>(List.of(IpAddress.parse("10.99.0.10"), IpAddress.parse("fd00:99::10")));
     private static final List<String> ALL = List.of("vips", "vips6", "vips6_spare", "vips_spare");
     private static final List<String> SPARES = List.of("vips6_spare", "vips_spare");
-    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Duration LIMIT = Await.HANG;
 
     @TempDir
     private Path directory;

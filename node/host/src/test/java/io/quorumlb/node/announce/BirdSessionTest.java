@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests servers that are not BIRD or do not respond. */
 class BirdSessionTest {
     /** For answers that come, perhaps on a busy machine. */
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration LIMIT = Await.HANG;
 
     /** For answers that do not. */
     private static final Duration HASTY = Duration.ofMillis(300);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.testing.Await;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 
 /** A private BIRD for one test: its own configuration and socket, no kernel routes and no peers. */
 final class RealBird implements AutoCloseable {
-    private static final long START_NANOS_MAX = Duration.ofSeconds(10).toNanos();
+    private static final long START_NANOS_MAX = Await.HANG.toNanos();
 
     final Path socket;
     final Path include;
@@ -140,7 +141,7 @@ final class RealBird implements AutoCloseable {
 
     /** Asks one question over a connection of its own. */
     BirdReply ask(String command) throws BirdException {
-        try (BirdSession session = BirdSession.open(socket, Duration.ofSeconds(2))) {
+        try (BirdSession session = BirdSession.open(socket, Await.HANG)) {
             return session.send(command);
         }
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,8 +28,6 @@ class WatchdogTest {
     private static final Path PROGRAM = Repository.path("node/src/main/libexec/lbnode-watchdog");
     private static final TreeSet<IpAddress> VIPS = new TreeSet<>(List.of(IpAddress.parse("10.99.0.10")));
     private static final Duration PATIENCE = Duration.ofSeconds(10);
-    /** For what comes at once, perhaps on a busy machine. */
-    private static final Duration SOON = Duration.ofSeconds(30);
 
     @TempDir
     private Path directory;
@@ -43,11 +42,7 @@ class WatchdogTest {
 
     /** It counts from its first look on. */
     private static void awaitFirstLook(RealBird bird) {
-        long start = System.nanoTime();
-        while (Files.notExists(notes(bird))) {
-            assertTrue(System.nanoTime() - start < SOON.toNanos(), "the watchdog has not looked yet");
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-        }
+        Await.until("the watchdog's first check", () -> Files.exists(notes(bird)));
     }
 
     private static Path notes(RealBird bird) {
@@ -55,20 +50,13 @@ class WatchdogTest {
     }
 
     /** Returns how long it took until BIRD's protocol for the VIPs had the state. */
-    private static Duration await(RealBird bird, String wanted, Duration longest) throws BirdException {
-        return await(bird, "vips", wanted, longest);
+    private static Duration await(RealBird bird, String wanted) {
+        return await(bird, "vips", wanted);
     }
 
-    private static Duration await(RealBird bird, String protocol, String wanted, Duration longest)
-            throws BirdException {
+    private static Duration await(RealBird bird, String protocol, String wanted) {
         long start = System.nanoTime();
-        String found = state(bird, protocol);
-        while (!found.equals(wanted)) {
-            Duration waited = Duration.ofNanos(System.nanoTime() - start);
-            assertTrue(waited.compareTo(longest) < 0, "%s is '%s' after %s".formatted(protocol, found, waited));
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-            found = state(bird, protocol);
-        }
+        Await.until(protocol + " to be " + wanted, () -> state(bird, protocol).equals(wanted));
         return Duration.ofNanos(System.nanoTime() - start);
     }
 
@@ -103,19 +91,21 @@ class WatchdogTest {
             Process first = watchdog(bird);
             try {
                 assertTrue(bird.announcer().announce(VIPS).announced());
-                waited = await(bird, "down", PATIENCE.plus(SOON));
+                waited = await(bird, "down");
                 assertTrue(waited.compareTo(PATIENCE.minusSeconds(2)) > 0, "too early: " + waited);
                 assertTrue(bird.announcer().restore().announced(), "a controller that starts brings them back");
-                await(bird, "up", SOON);
+                await(bird, "up");
             } finally {
                 end(first);
             }
-            // Half of the patience is spent; the next one waits for the rest only.
-            Files.writeString(notes(bird), "5 " + Files.readAllLines(bird.lease).getFirst() + "\n");
+            // The next one continues the count, whose high value it cannot reach by itself.
+            Files.writeString(
+                    notes(bird), "100000 " + Files.readAllLines(bird.lease).getFirst() + "\n");
             Process second = watchdog(bird);
             try {
-                Duration rest = await(bird, "down", PATIENCE.plus(SOON));
-                assertTrue(rest.compareTo(waited) < 0, rest + " for the rest, " + waited + " for all of it");
+                await(bird, "down");
+                Await.until(
+                        "a higher count", () -> Files.readString(notes(bird)).matches("(?s)100(?!000)\\d{3} .*"));
             } finally {
                 end(second);
             }
@@ -148,11 +138,11 @@ class WatchdogTest {
             Process watchdog = watchdog(bird);
             try {
                 assertTrue(announcer.announce(VIPS).announced());
-                await(bird, "down", PATIENCE.plus(SOON));
+                await(bird, "down");
                 assertEquals("up", state(bird, "vips_spare"), "the switch still forwards");
 
                 end(vswitchd);
-                await(bird, "vips_spare", "down", SOON);
+                await(bird, "vips_spare", "down");
 
                 Files.writeString(pidFile, ProcessHandle.current().pid() + "\n");
                 end(watchdog);
@@ -180,8 +170,7 @@ class WatchdogTest {
                 pass(Duration.ofSeconds(5));
                 assertEquals("up", state(bird));
                 signal(watchdog, "CONT");
-                // Whoever only goes on to count needs longer than this.
-                await(bird, "down", PATIENCE.minusSeconds(2));
+                await(bird, "down");
                 assertTrue(bird.ask("show protocols all vips").texts(1006).stream()
                         .anyMatch(row -> row.contains("this host was paused for")));
                 assertTrue(bird.announcer().announce(VIPS).announced());
@@ -206,7 +195,7 @@ class WatchdogTest {
                 signal(watchdog, "CONT");
                 pass(Duration.ofSeconds(6));
                 signal(bird.pid(), "CONT");
-                await(bird, "down", SOON);
+                await(bird, "down");
                 assertTrue(bird.ask("show protocols all vips").texts(1006).stream()
                         .anyMatch(row -> row.contains("this host was paused for")));
             } finally {
@@ -225,6 +214,6 @@ class WatchdogTest {
 
     private static void end(Process process) throws InterruptedException {
         process.destroy();
-        assertTrue(process.waitFor(5, TimeUnit.SECONDS));
+        assertTrue(process.waitFor(Await.HANG.toSeconds(), TimeUnit.SECONDS));
     }
 }

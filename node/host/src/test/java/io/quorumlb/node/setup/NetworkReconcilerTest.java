@@ -11,6 +11,7 @@ import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.PortType;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
+import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Namespace;
 import io.quorumlb.testing.OvsTools;
 import java.io.BufferedReader;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that a running node repairs outside changes to its network, on a real switch. */
 @Tag("slow")
 class NetworkReconcilerTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration SOON = Await.HANG;
 
     /** Runs in the namespace, for as long as the test wants. */
     public static final class Node {

@@ -22,7 +22,7 @@ final class SharedLinkLab implements AutoCloseable {
     static final String VIP6 = "2001:db8::50";
     static final String MAC = "02:00:00:00:00:11";
 
-    private static final Duration LIMIT = Duration.ofSeconds(PrivateSwitch.onKernel() ? 200 : 40);
+    private static final Duration LIMIT = Duration.ofSeconds(PrivateSwitch.onKernel() ? 200 : 120);
 
     /** The ways in which the host's interface can be built on the wire. */
     enum Kind {

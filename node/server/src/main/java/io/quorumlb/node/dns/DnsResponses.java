@@ -24,9 +24,7 @@ final class DnsResponses {
         return switch (response.getRcode()) {
             case Rcode.NXDOMAIN -> Optional.empty();
             case Rcode.NOERROR ->
-                isLame(response)
-                        ? Optional.of("neither authoritative nor recursive for the name")
-                        : Optional.empty();
+                isLame(response) ? Optional.of("neither authoritative nor recursive for the name") : Optional.empty();
             default -> Optional.of(Rcode.string(response.getRcode()));
         };
     }

@@ -20,7 +20,10 @@ public final class HostResolver {
         try {
             return List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException _) {
-            return query(new DnsClient(DnsClient.systemServers(Path.of("/etc/resolv.conf")), limit, DnsClient.Need.ANY_RECORD), host);
+            return query(
+                    new DnsClient(
+                            DnsClient.systemServers(Path.of("/etc/resolv.conf")), limit, DnsClient.Need.ANY_RECORD),
+                    host);
         }
     }
 

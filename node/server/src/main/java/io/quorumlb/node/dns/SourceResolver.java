@@ -45,7 +45,8 @@ public final class SourceResolver {
         try {
             List<MemberKey> servers =
                     source.servers().isEmpty() ? DnsClient.systemServers(RESOLV_CONF) : source.servers();
-            return new SourceResolver(new DnsClient(servers, timeout, DnsClient.Need.ALL_RECORDS), source.family()).run(source);
+            return new SourceResolver(new DnsClient(servers, timeout, DnsClient.Need.ALL_RECORDS), source.family())
+                    .run(source);
         } catch (IOException e) {
             return new DnsResult.Failed(String.valueOf(e.getMessage()));
         }

@@ -22,6 +22,7 @@ import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.UpdateWebhookRequest;
 import io.quorumlb.proto.v1.WatchRequest;
 import io.quorumlb.proto.v1.WebhookSettings;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
@@ -36,7 +37,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -138,7 +138,7 @@ class ClientAccessTest {
     @Test
     void healthServiceNeedsNoAuthentication() throws IOException {
         var health = HealthGrpc.newBlockingStub(site.node.channel(site.nobody().build()))
-                .withDeadlineAfter(20, TimeUnit.SECONDS)
+                .withDeadlineAfter(Await.HANG)
                 .check(HealthCheckRequest.getDefaultInstance());
         assertNotEquals(ServingStatus.UNKNOWN, health.getStatus());
     }

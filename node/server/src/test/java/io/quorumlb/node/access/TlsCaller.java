@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorumlb.node.tls.ReloadingKeyManager;
 import io.quorumlb.node.tls.ServerIdentity;
+import io.quorumlb.testing.Await;
 import io.quorumlb.text.Pem;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -25,7 +26,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /** A TLS client that trusts any server. */
 public final class TlsCaller {
-    private static final int TIMEOUT_MILLIS = 20_000;
+    private static final int TIMEOUT_MILLIS = (int) Await.HANG.toMillis();
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
     private TlsCaller() {}

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.proto.v1.ListSegmentsRequest;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -56,7 +57,7 @@ class TlsPortTest {
     @Test
     void stalledHandshakeIsClosed() throws IOException {
         try (Socket socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), site.node.jsonPort())) {
-            socket.setSoTimeout(20_000);
+            socket.setSoTimeout((int) Await.HANG.toMillis());
             // The head of a record that never comes.
             socket.getOutputStream().write(new byte[] {0x16, 3, 1, 2, 0});
             // An alert at the most, and then the end.
@@ -73,7 +74,7 @@ class TlsPortTest {
         String before = shown();
         site.install("two");
         String now = before;
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        long end = System.nanoTime() + Await.HANG.toNanos();
         while (now.equals(before) && System.nanoTime() < end) {
             anna.listSegments(ListSegmentsRequest.getDefaultInstance());
             assertEquals(

@@ -24,6 +24,7 @@ import io.quorumlb.proto.v1.ExportRequest;
 import io.quorumlb.proto.v1.ExportResponse;
 import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -109,7 +110,7 @@ class UnreadResponsesTest {
         while (state != wanted) {
             var changed = new CompletableFuture<Void>();
             channel.notifyWhenStateChanged(state, () -> changed.complete(null));
-            changed.get(30, TimeUnit.SECONDS);
+            changed.get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             state = channel.getState(false);
         }
     }
@@ -130,8 +131,8 @@ class UnreadResponsesTest {
         for (int i = 0; i < 16; i++) {
             asked.add(ask(lazy));
         }
-        var refused = (Status)
-                CompletableFuture.anyOf(asked.toArray(CompletableFuture[]::new)).get(30, TimeUnit.SECONDS);
+        var refused = (Status) CompletableFuture.anyOf(asked.toArray(CompletableFuture[]::new))
+                .get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
         assertEquals(Code.RESOURCE_EXHAUSTED, refused.getCode(), refused::toString);
         assertTrue(String.valueOf(refused.getDescription()).contains("too many unread responses"), refused::toString);
     }

@@ -23,6 +23,7 @@ import io.quorumlb.proto.v1.WaitForGenerationRequest;
 import io.quorumlb.proto.v1.WaitForGenerationResponse;
 import io.quorumlb.proto.v1.WatchRequest;
 import io.quorumlb.proto.v1.WatchResponse;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -131,7 +132,7 @@ class CallerIsolationTest {
         questions.onNext(
                 ServerReflectionRequest.newBuilder().setListServices("").build());
         questions.onCompleted();
-        return end.status.get(20, TimeUnit.SECONDS);
+        return end.status.get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
@@ -154,7 +155,7 @@ class CallerIsolationTest {
         }
         // Those above the share are refused at once, the others go on.
         CompletableFuture<?>[] first = waits.toArray(CompletableFuture[]::new);
-        var refused = (Status) CompletableFuture.anyOf(first).get(20, TimeUnit.SECONDS);
+        var refused = (Status) CompletableFuture.anyOf(first).get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
         assertEquals(Code.RESOURCE_EXHAUSTED, refused.getCode(), refused::toString);
         assertTrue(
                 String.valueOf(refused.getDescription()).contains("too many concurrent calls from 'vera'"),
@@ -193,11 +194,11 @@ class CallerIsolationTest {
         ServerReflectionGrpc.newStub(caller.getChannel())
                 .serverReflectionInfo(questions)
                 .onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
-        watch.first.get(20, TimeUnit.SECONDS);
-        questions.first.get(20, TimeUnit.SECONDS);
+        watch.first.get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
+        questions.first.get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
         tokens("dashboard viewer " + sha256("another"));
         for (End<?> call : List.of(watch, wait, changes, questions)) {
-            Status ended = call.status.get(30, TimeUnit.SECONDS);
+            Status ended = call.status.get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             assertEquals(Code.UNAUTHENTICATED, ended.getCode(), ended::toString);
             assertTrue(
                     String.valueOf(ended.getDescription())

@@ -24,8 +24,8 @@ import io.quorumlb.proto.v1.ReplaceNodeRequest;
 import io.quorumlb.proto.v1.SetNodeRoleRequest;
 import io.quorumlb.proto.v1.TransferLeadershipRequest;
 import io.quorumlb.proto.v1.WriteOptions;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -54,7 +54,7 @@ class MembershipHandlerTest {
                 state -> state.settings().nodes().size() == nodes
                         && state.cluster().nodes().members().size() == nodes
                         && state.leader().isPresent(),
-                Duration.ofSeconds(20)));
+                Await.HANG));
     }
 
     private void add(String id, String address, io.quorumlb.proto.v1.VotingRole role) {
@@ -92,7 +92,7 @@ class MembershipHandlerTest {
         ClusterNode joined = awaited.withDisk("another folder");
         commit(new Command.SetNode(Optional.of(awaited), joined), 2);
         assertTrue(node.watch.await(
-                state -> joined.equals(state.cluster().nodes().members().get(joined.id())), Duration.ofSeconds(20)));
+                state -> joined.equals(state.cluster().nodes().members().get(joined.id())), Await.HANG));
         assertEquals(
                 "node n4 already exists, at 192.0.2.14",
                 refused(
@@ -120,8 +120,7 @@ class MembershipHandlerTest {
     @Test
     void repeatedCallsKeepTheEnrollmentAndANewAddressChangesIt() throws InterruptedException {
         var _ = node.commit(new Command.SetFeatureLevel(Enrollment.SINCE));
-        assertTrue(
-                node.watch.await(state -> state.cluster().featureLevel() >= Enrollment.SINCE, Duration.ofSeconds(20)));
+        assertTrue(node.watch.await(state -> state.cluster().featureLevel() >= Enrollment.SINCE, Await.HANG));
         add("n4", "192.0.2.14", io.quorumlb.proto.v1.VotingRole.VOTING_ROLE_JOINING);
         Enrollment first = committed("n4").enrollment();
         assertFalse(first.isNone());

@@ -47,7 +47,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -56,7 +55,6 @@ import org.junit.jupiter.api.io.TempDir;
  * load.
  */
 @Tag("slow")
-@Timeout(180)
 class OverloadTest {
     private static final int TIMES = 10;
     private static final int MIB = 1 << 20;

@@ -26,8 +26,8 @@ import io.quorumlb.proto.v1.TracePacketRequest;
 import io.quorumlb.proto.v1.TracePacketResponse;
 import io.quorumlb.proto.v1.TracedPacket;
 import io.quorumlb.proto.v1.UnexaminedNode;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -52,7 +52,7 @@ class PeerFanOutTest {
     @Test
     void theOtherNodesAreAskedForTheirCountsAndTheSilentAreNamed() {
         GetCountersResponse response = counters();
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        long end = System.nanoTime() + Await.HANG.toNanos();
         while (!response.getNodes(1).getAnswered() && System.nanoTime() < end) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
             response = counters();
@@ -87,7 +87,7 @@ class PeerFanOutTest {
     @Test
     void theOtherNodesAreAskedWhatTheyWouldDoAndTheSilentAreNamed() {
         TracePacketResponse response = traced();
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        long end = System.nanoTime() + Await.HANG.toNanos();
         while (!response.getTraces(1).hasFound() && System.nanoTime() < end) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
             response = traced();
@@ -103,7 +103,7 @@ class PeerFanOutTest {
     @Test
     void theOtherNodesAreAskedWhatTheyRefusedAndTheSilentAreNamed() {
         ListAuditRecordsResponse response = refusals();
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        long end = System.nanoTime() + Await.HANG.toNanos();
         while (response.getRecordsCount() == 0 && System.nanoTime() < end) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
             response = refusals();
@@ -126,7 +126,7 @@ class PeerFanOutTest {
         // Not connected yet at first.
         DiagnoseResponse response = diagnosed();
         long start = System.nanoTime();
-        while (response.getFindingsCount() == 0 && System.nanoTime() - start < TimeUnit.SECONDS.toNanos(10)) {
+        while (response.getFindingsCount() == 0 && System.nanoTime() - start < Await.HANG.toNanos()) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
             response = diagnosed();
         }
@@ -172,9 +172,9 @@ class PeerFanOutTest {
                 Commands.of(SampleRequests.member("be1", "10.20.0.2:8080")))) {
             var _ = node.commit(command);
         }
-        assertTrue(node.watch.await(state -> state.cluster().revision() >= 3, Duration.ofSeconds(20)));
+        assertTrue(node.watch.await(state -> state.cluster().revision() >= 3, Await.HANG));
         ExplainMemberResponse response = explained();
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        long end = System.nanoTime() + Await.HANG.toNanos();
         while (!response.getObservers(1).getProbes().getAnswered() && System.nanoTime() < end) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
             response = explained();

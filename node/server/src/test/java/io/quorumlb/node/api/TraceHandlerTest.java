@@ -21,6 +21,7 @@ import io.quorumlb.proto.v1.TracePacketRequest;
 import io.quorumlb.proto.v1.TracePacketResponse;
 import io.quorumlb.proto.v1.TracedPacket;
 import io.quorumlb.proto.v1.WaitForGenerationRequest;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalInt;
@@ -152,21 +153,23 @@ class TraceHandlerTest {
         node.question = (intent, tuple) -> {
             asked.countDown();
             try {
-                assertTrue(answer.await(20, TimeUnit.SECONDS));
+                assertTrue(answer.await(Await.HANG.toSeconds(), TimeUnit.SECONDS));
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }
             return asPredicted(intent, tuple);
         };
-        var api = ControlServiceGrpc.newFutureStub(node.channel).withDeadlineAfter(20, TimeUnit.SECONDS);
+        var api = ControlServiceGrpc.newFutureStub(node.channel).withDeadlineAfter(Await.HANG);
         List<ListenableFuture<TracePacketResponse>> first = List.of(api.tracePacket(REQUEST), api.tracePacket(REQUEST));
-        assertTrue(asked.await(20, TimeUnit.SECONDS));
+        assertTrue(asked.await(Await.HANG.toSeconds(), TimeUnit.SECONDS));
         NodeTrace busy = node.api().tracePacket(REQUEST).getTraces(0);
         assertEquals("2 traces are in progress, which is this node's limit", busy.getTrouble());
         assertFalse(busy.hasFound());
         answer.countDown();
         for (var trace : first) {
-            assertTrue(trace.get(20, TimeUnit.SECONDS).getTraces(0).hasFound());
+            assertTrue(trace.get(Await.HANG.toSeconds(), TimeUnit.SECONDS)
+                    .getTraces(0)
+                    .hasFound());
         }
         assertTrue(node.api().tracePacket(REQUEST).getTraces(0).hasFound(), "there is room again");
     }

@@ -32,6 +32,7 @@ import io.quorumlb.proto.v1.ClusterEvent;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.WatchRequest;
 import io.quorumlb.proto.v1.WatchResponse;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -210,7 +211,7 @@ class WatchHandlerTest {
             assertEquals(entries, told(quick, entries).size());
             until(() -> watching.watchers() == 1);
             lazy.request(entries * 2);
-            Status status = end.get(30, TimeUnit.SECONDS);
+            Status status = end.get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             assertEquals(Code.RESOURCE_EXHAUSTED, status.getCode(), status::toString);
             String message = String.valueOf(status.getDescription());
             assertTrue(message.contains("the watcher read no response for 4000 ms: resume after the index"), message);
@@ -221,9 +222,9 @@ class WatchHandlerTest {
     }
 
     private static void until(BooleanSupplier wanted) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        long end = System.nanoTime() + Await.HANG.toNanos();
         while (!wanted.getAsBoolean()) {
-            assertTrue(System.nanoTime() < end, "not within 30 s");
+            assertTrue(System.nanoTime() < end, "gave up waiting");
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
         }
     }

@@ -22,6 +22,7 @@ import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.ConfigurationFileTest;
 import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Retry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -109,7 +110,8 @@ class DataDirCommandsTest {
         }
 
         boolean commits(Command command) throws Exception {
-            return log.propose(command).get(20, TimeUnit.SECONDS) instanceof ProposeOutcome.Committed;
+            return log.propose(command).get(Await.HANG.toSeconds(), TimeUnit.SECONDS)
+                    instanceof ProposeOutcome.Committed;
         }
 
         @Override
@@ -119,7 +121,7 @@ class DataDirCommandsTest {
     }
 
     private static void commit(List<Log> logs, Command command) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        long deadline = System.nanoTime() + Await.HANG.toNanos();
         while (System.nanoTime() < deadline) {
             for (Log log : logs) {
                 if (log.commits(command)) {
@@ -143,7 +145,8 @@ class DataDirCommandsTest {
         }
         commit(logs, new Command.SetFeatureLevel(FeatureLevel.known()));
         commit(logs, segment(1));
-        assertTrue(Retry.succeeds(() -> logs.getFirst().log.readBarrier().get(20, TimeUnit.SECONDS)));
+        assertTrue(
+                Retry.succeeds(() -> logs.getFirst().log.readBarrier().get(Await.HANG.toSeconds(), TimeUnit.SECONDS)));
         assertSays(run(1, "recover", file("n1").toString()), "the node is running", "systemctl stop quorumlb-node");
         logs.getFirst().close();
         assertSays(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -54,7 +55,7 @@ class OpenConnectionsTest {
 
     /** The server speaks first: whoever may stay gets its settings. */
     private static boolean served(Socket socket) throws IOException {
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout((int) Await.HANG.toMillis());
         try {
             return socket.getInputStream().read() >= 0;
         } catch (SocketException _) {
@@ -63,7 +64,7 @@ class OpenConnectionsTest {
     }
 
     private static void assertEnded(Socket socket) throws IOException {
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout((int) Await.HANG.toMillis());
         try {
             while (socket.getInputStream().read() >= 0) {
                 // What came before the end.

@@ -12,12 +12,12 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -63,7 +63,7 @@ class OpenStreamsTest {
             assertEquals(
                     ServingStatus.SERVING,
                     HealthGrpc.newBlockingStub(channel)
-                            .withDeadlineAfter(20, TimeUnit.SECONDS)
+                            .withDeadlineAfter(Await.HANG)
                             .check(HealthCheckRequest.getDefaultInstance())
                             .getStatus());
         } finally {
@@ -84,7 +84,7 @@ class OpenStreamsTest {
                 greedy.begin(4 * MIB, 2 * MIB - 1000 * i);
             }
         }
-        assertTrue(first.ended(20_000) || second.ended(20_000));
+        Await.until("the end of a greedy connection", () -> first.ended(1) || second.ended(1));
         assertFalse(modest.ended(1));
         assertServes();
     }
@@ -101,7 +101,7 @@ class OpenStreamsTest {
                 break;
             }
         }
-        assertTrue(client.ended(20_000), begun + " streams");
+        assertTrue(client.ended(Await.HANG.toMillis()), begun + " streams");
         assertServes();
     }
 }

@@ -188,7 +188,8 @@ class ServerQuirksTest {
     @ParameterizedTest
     @ValueSource(ints = {Rcode.FORMERR, Rcode.NOTIMP, Rcode.SERVFAIL})
     void serverWithoutEdnsIsQueriedWithoutIt(int code) throws IOException {
-        assertEquals(40, count(resolve(PORT, server(withoutEdns(code, instances(3)), withoutEdns(code, instances(40))))));
+        assertEquals(
+                40, count(resolve(PORT, server(withoutEdns(code, instances(3)), withoutEdns(code, instances(40))))));
     }
 
     @ParameterizedTest
@@ -204,9 +205,10 @@ class ServerQuirksTest {
 
     @Test
     void referralForOneSrvTargetFailsTheName() throws IOException {
-        QuirkyServer server = withoutTcp(query -> query.getQuestion().getName().getLabelString(0).equals("1")
-                ? referral(query)
-                : instances(2).apply(query));
+        QuirkyServer server = withoutTcp(
+                query -> query.getQuestion().getName().getLabelString(0).equals("1")
+                        ? referral(query)
+                        : instances(2).apply(query));
 
         assertEquals(
                 new DnsResult.Failed(

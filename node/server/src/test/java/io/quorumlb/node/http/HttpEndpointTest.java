@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -232,13 +233,13 @@ class HttpEndpointTest {
                 for (int again = 0; again < 20; again++) {
                     try (var asking = HttpClient.newBuilder()
                             .sslContext(context)
-                            .connectTimeout(Duration.ofSeconds(3))
+                            .connectTimeout(Await.HANG)
                             .build()) {
                         assertEquals(
                                 "CN=node\n",
                                 asking.send(
                                                 HttpRequest.newBuilder(there)
-                                                        .timeout(Duration.ofSeconds(3))
+                                                        .timeout(Await.HANG)
                                                         .build(),
                                                 HttpResponse.BodyHandlers.ofString())
                                         .body());

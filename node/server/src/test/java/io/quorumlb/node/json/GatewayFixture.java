@@ -13,6 +13,7 @@ import io.quorumlb.proto.v1.ListPoolsRequest;
 import io.quorumlb.proto.v1.ListPoolsResponse;
 import io.quorumlb.proto.v1.ListSegmentsRequest;
 import io.quorumlb.proto.v1.ListSegmentsResponse;
+import io.quorumlb.testing.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -39,7 +40,7 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 final class GatewayFixture implements AutoCloseable {
     static final String SERVICE = "/quorumlb.v1.ControlService/";
-    private static final int READ_MILLIS_MAX = 20_000;
+    private static final int READ_MILLIS_MAX = (int) Await.HANG.toMillis();
 
     /** As usual, but for the time that a test has to wait for. */
     static final HttpLimits LIMITS = new HttpLimits(

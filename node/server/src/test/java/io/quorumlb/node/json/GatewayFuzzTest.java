@@ -161,7 +161,7 @@ class GatewayFuzzTest extends FuzzTarget {
                 "{\"pool\":{\"slots\":1e999999999}}",
                 "{\"pool\":{\"slots\":1" + "0".repeat(900) + "}}")) {
             assertFalse(body("json", BodyFormat.JSON, CreatePoolRequest.getDefaultInstance())
-                    .run(body.getBytes(StandardCharsets.UTF_8), 1));
+                    .run(body.getBytes(StandardCharsets.UTF_8)));
         }
     }
 }

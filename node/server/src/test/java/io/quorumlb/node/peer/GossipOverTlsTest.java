@@ -12,6 +12,7 @@ import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.node.access.TestCa;
 import io.quorumlb.node.wire.GossipMessages;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -67,9 +68,9 @@ class GossipOverTlsTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        long end = System.nanoTime() + Await.HANG.toNanos();
         while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < end, "not within 20 s");
+            assertTrue(System.nanoTime() < end, "gave up waiting");
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
         }
     }

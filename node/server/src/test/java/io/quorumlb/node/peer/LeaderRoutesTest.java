@@ -15,6 +15,7 @@ import io.quorumlb.consensus.machine.Origin;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RequestId;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -204,7 +205,7 @@ class LeaderRoutesTest {
     }
 
     private static void await(PeerLinks links, NodeId peer) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        long end = System.nanoTime() + Await.HANG.toNanos();
         while (!links.connected().contains(peer)) {
             assertTrue(
                     System.nanoTime() < end,

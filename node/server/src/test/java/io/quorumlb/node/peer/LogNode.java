@@ -12,6 +12,7 @@ import io.quorumlb.consensus.raft.FreePorts;
 import io.quorumlb.consensus.raft.LogStart;
 import io.quorumlb.consensus.raft.RaftSettings;
 import io.quorumlb.consensus.raft.RatisLog;
+import io.quorumlb.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -28,7 +29,7 @@ import java.util.function.BooleanSupplier;
 
 /** The real Raft log of one node of a loopback cluster, with its certificate. */
 final class LogNode implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Await.HANG;
 
     final List<RejectedPeer> refused = new CopyOnWriteArrayList<>();
     private final AtomicInteger looks = new AtomicInteger();

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.model.PeerRejectionReason;
 import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.node.access.TestCa;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,7 +76,7 @@ class LogOverTlsTest {
 
     /** Commits at whoever leads. */
     private void commit(int number) throws Exception {
-        long end = System.nanoTime() + 20_000_000_000L;
+        long end = System.nanoTime() + Await.HANG.toNanos();
         while (System.nanoTime() < end) {
             for (LogNode node : nodes.values()) {
                 if (node.leads() && node.commits(number)) {

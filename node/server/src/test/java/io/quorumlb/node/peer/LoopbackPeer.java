@@ -23,6 +23,7 @@ import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.NodeProbes;
 import io.quorumlb.proto.v1.NodeTrace;
 import io.quorumlb.proto.v1.TracedPacket;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -108,7 +109,7 @@ final class LoopbackPeer implements AutoCloseable {
                         .build()
                         .start();
             } catch (IOException e) {
-                if (port == 0 || System.nanoTime() - start > TimeUnit.SECONDS.toNanos(10)) {
+                if (port == 0 || System.nanoTime() - start > Await.HANG.toNanos()) {
                     throw e;
                 }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
@@ -157,7 +158,7 @@ final class LoopbackPeer implements AutoCloseable {
     }
 
     GossipMessage hears() throws InterruptedException {
-        GossipMessage message = heard.poll(20, TimeUnit.SECONDS);
+        GossipMessage message = heard.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS);
         if (message == null) {
             throw new AssertionError("nothing was heard");
         }

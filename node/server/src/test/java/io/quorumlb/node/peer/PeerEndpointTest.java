@@ -25,6 +25,7 @@ import io.quorumlb.proto.v1.GossipResponse;
 import io.quorumlb.proto.v1.LogEntry;
 import io.quorumlb.proto.v1.PeerServiceGrpc;
 import io.quorumlb.proto.v1.ProposeRequest;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeMap;
@@ -165,7 +166,7 @@ class PeerEndpointTest {
         return assertThrows(
                         StatusRuntimeException.class,
                         () -> PeerServiceGrpc.newBlockingStub(channel)
-                                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                                .withDeadlineAfter(Await.HANG)
                                 .propose(request))
                 .getStatus()
                 .getCode();
@@ -198,6 +199,6 @@ class PeerEndpointTest {
         });
         messages.forEach(stream::onNext);
         stream.onCompleted();
-        return end.orTimeout(10, TimeUnit.SECONDS).join();
+        return end.orTimeout(Await.HANG.toSeconds(), TimeUnit.SECONDS).join();
     }
 }

@@ -23,6 +23,7 @@ import io.quorumlb.proto.v1.GetCountersRequest;
 import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.NodeTrace;
 import io.quorumlb.proto.v1.TracedPacket;
+import io.quorumlb.testing.Await;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -126,27 +127,27 @@ class PeerLinksTest {
 
     @Test
     void peerReportsOnlyItsOwnCounters() throws Exception {
-        Duration limit = Duration.ofSeconds(20);
+        Duration limit = Await.HANG;
         var wanted = GetCountersRequest.newBuilder().setPool("web").build();
         LoopbackPeer peer = LoopbackPeer.n2(0);
         try (PeerLinks links = links(peer.address())) {
             await("connected", () -> links.connected().contains(N2));
             NodeCounters counters =
-                    links.call(N2, PeerRequest.counters(wanted), limit).get(30, TimeUnit.SECONDS);
+                    links.call(N2, PeerRequest.counters(wanted), limit).get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             assertEquals("n2", counters.getNode());
             assertTrue(counters.getAnswered());
             assertEquals("web", counters.getMembers(0).getPool());
             peer.close();
             await("lost", () -> links.connected().isEmpty());
             NodeCounters none =
-                    links.call(N2, PeerRequest.counters(wanted), limit).get(30, TimeUnit.SECONDS);
+                    links.call(N2, PeerRequest.counters(wanted), limit).get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             assertEquals("n2", none.getNode());
             assertFalse(none.getAnswered());
             assertEquals("not connected", none.getReason());
             assertEquals(
                     "no link to the node",
                     links.call(N3, PeerRequest.counters(wanted), limit)
-                            .get(30, TimeUnit.SECONDS)
+                            .get(Await.HANG.toSeconds(), TimeUnit.SECONDS)
                             .getReason());
         } finally {
             peer.close();
@@ -155,20 +156,21 @@ class PeerLinksTest {
 
     @Test
     void peerReportsOnlyItsOwnPacketTrace() throws Exception {
-        Duration limit = Duration.ofSeconds(20);
+        Duration limit = Await.HANG;
         var packet = TracedPacket.newBuilder().setSourceAddress("10.40.0.9").build();
         CountDownLatch busy = new CountDownLatch(1);
         LoopbackPeer peer = LoopbackPeer.n2(0);
         try (PeerLinks links = links(peer.address())) {
             await("connected", () -> links.connected().contains(N2));
-            NodeTrace trace = links.call(N2, PeerRequest.trace(packet), limit).get(30, TimeUnit.SECONDS);
+            NodeTrace trace =
+                    links.call(N2, PeerRequest.trace(packet), limit).get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             assertEquals("n2", trace.getNode());
             assertEquals("10.40.0.9", trace.getMember());
             peer.tracer = _ -> {
                 throw new IllegalArgumentException("packet.protocol 0 is outside 1..255");
             };
             String refused = links.call(N2, PeerRequest.trace(packet), limit)
-                    .get(30, TimeUnit.SECONDS)
+                    .get(Await.HANG.toSeconds(), TimeUnit.SECONDS)
                     .getTrouble();
             assertTrue(refused.startsWith("request failed: "), refused);
             assertEquals(1, refusals(peer, PeerRejectionReason.MALFORMED));
@@ -177,17 +179,18 @@ class PeerLinksTest {
                 return NodeTrace.getDefaultInstance();
             };
             NodeTrace late = links.call(N2, PeerRequest.trace(packet), Duration.ofMillis(50))
-                    .get(30, TimeUnit.SECONDS);
+                    .get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             assertEquals(List.of("n2", "request timed out"), List.of(late.getNode(), late.getTrouble()));
             busy.countDown();
             peer.close();
             await("lost", () -> links.connected().isEmpty());
-            NodeTrace none = links.call(N2, PeerRequest.trace(packet), limit).get(30, TimeUnit.SECONDS);
+            NodeTrace none =
+                    links.call(N2, PeerRequest.trace(packet), limit).get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             assertEquals(List.of("n2", "not connected"), List.of(none.getNode(), none.getTrouble()));
             assertEquals(
                     "no link to the node",
                     links.call(N3, PeerRequest.trace(packet), limit)
-                            .get(30, TimeUnit.SECONDS)
+                            .get(Await.HANG.toSeconds(), TimeUnit.SECONDS)
                             .getTrouble());
         } finally {
             busy.countDown();
@@ -333,7 +336,7 @@ class PeerLinksTest {
     void proposalToANodeWithoutALinkReturnsNotLeader() throws Exception {
         try (LoopbackPeer peer = LoopbackPeer.n2(0);
                 PeerLinks links = links(peer.address())) {
-            ProposeOutcome outcome = links.propose(N1, COMMAND).get(30, TimeUnit.SECONDS);
+            ProposeOutcome outcome = links.propose(N1, COMMAND).get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             assertEquals(new ProposeOutcome.NotLeader(Optional.empty()), outcome);
         }
     }
@@ -360,7 +363,7 @@ class PeerLinksTest {
     }
 
     private static ProposeOutcome propose(PeerLinks links) throws Exception {
-        return links.propose(N2, COMMAND).get(30, TimeUnit.SECONDS);
+        return links.propose(N2, COMMAND).get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static void assertNotLeader(PeerLinks links) throws Exception {
@@ -374,7 +377,7 @@ class PeerLinksTest {
     private static void await(String what, BooleanSupplier condition) {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(20)) {
+            if (System.nanoTime() - start > Await.HANG.toNanos()) {
                 throw new AssertionError("not " + what + " within 20 s");
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));

@@ -1,5 +1,6 @@
 package io.quorumlb.node.probe;
 
+import io.quorumlb.testing.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -75,7 +76,7 @@ final class LoopbackServer implements AutoCloseable {
     }
 
     Seen seen() throws InterruptedException {
-        Seen seen = requests.poll(30, TimeUnit.SECONDS);
+        Seen seen = requests.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS);
         if (seen == null) {
             throw new AssertionError("no request came");
         }

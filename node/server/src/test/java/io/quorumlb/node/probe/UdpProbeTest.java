@@ -14,6 +14,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class UdpProbeTest {
-    private static final int PATIENT_MILLIS = 5000;
+    private static final int PATIENT_MILLIS = (int) Await.HANG.toMillis();
     private static final int HASTY_MILLIS = 200;
 
     private final Prober prober = new Prober();
@@ -77,7 +78,7 @@ class UdpProbeTest {
         var monitor = new HealthMonitor(
                 new MonitorCheck.Udp(bytes("ping"), bytes(expect), silence),
                 OptionalInt.of(port),
-                Duration.ofSeconds(10),
+                Await.HANG,
                 Duration.ofMillis(timeoutMillis),
                 2,
                 3,
@@ -144,7 +145,7 @@ class UdpProbeTest {
     void anAddressThatIsNotOursSaysNothingOfTheMember(String address, String foreign) {
         var monitor = TestObjects.monitor(
                 new MonitorCheck.Udp(bytes("x"), ProbeBytes.NONE, Silence.WEAKLY_UP),
-                Duration.ofSeconds(10),
+                Await.HANG,
                 Duration.ofMillis(HASTY_MILLIS),
                 2,
                 3);

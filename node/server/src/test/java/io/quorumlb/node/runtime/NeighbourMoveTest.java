@@ -18,6 +18,7 @@ import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.network.state.NeighbourView;
 import io.quorumlb.node.core.report.ReportBuilder;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,19 +31,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves addresses between hosts on real networks and checks the flows of a real switch. */
 @Tag("slow")
-@Timeout(180)
 class NeighbourMoveTest {
-    private static final Duration LIMIT = Duration.ofSeconds(3);
-    private static final Duration START = Duration.ofSeconds(25);
     /** How long a look at the switch takes on a machine that has nothing else to do. */
-    private static final Duration LOOK = Duration.ofMillis(20);
-
     private static final String SLOTS = "table=11";
+
     private static final String EGRESS = "table=21";
     private static final String RETURN_EGRESS = "table=25";
     private static final IpAddress MEMBER = IpAddress.parse("198.18.20.2");
@@ -72,9 +68,8 @@ class NeighbourMoveTest {
         String host = mac("h1").toString();
         String router = mac("r1").toString();
         try {
-            until(
+            Await.until(
                     "the pools are served",
-                    START,
                     () -> flows(SLOTS).lines().count() > 512
                             && sends(row(MEMBER), host)
                             && sends(row(MEMBER6), host)
@@ -127,7 +122,7 @@ class NeighbourMoveTest {
             toAnother.addAll(moved(other, station, addresses));
         }
         for (IpAddress address : addresses) {
-            until("announcements of " + address + " reach the node", LIMIT, () -> announcementsHeard(address));
+            Await.until("announcements of " + address + " reach the node", () -> announcementsHeard(address));
         }
         report(what + ", new MAC address, silently", silently);
         report(what + ", new MAC address, announced", announced);
@@ -138,7 +133,7 @@ class NeighbourMoveTest {
     void twoHostsWithOneAddressAreNamedAndTheFirstOneKeepsIt() throws Exception {
         MacAddress first = mac("h1");
         site().in("h2", "ip", "address", "add", MEMBER + "/24", "dev", "eth0");
-        until("the conflict is said", LIMIT.multipliedBy(2), () -> node().said("neighbour-conflict") > 0);
+        Await.until("the conflict is said", () -> node().said("neighbour-conflict") > 0);
         assertEquals(NeighbourView.State.CONFLICT, view(MEMBER).state());
         assertEquals(Optional.of(mac("h2")), view(MEMBER).other());
         for (int look = 0; look < 20; look++) {
@@ -146,27 +141,24 @@ class NeighbourMoveTest {
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         }
         site().in("h1", "ip", "address", "del", MEMBER + "/24", "dev", "eth0");
-        until(
-                "the other one has it",
-                LIMIT,
-                () -> flows(EGRESS).contains(mac("h2").toString()));
+        Await.until(
+                "the other one has it", () -> flows(EGRESS).contains(mac("h2").toString()));
     }
 
     @Test
     void aStaticMacAddressIsUsedWhateverAnswersAndTheDifferenceIsSaidOnce() throws Exception {
         var fixed = MacAddress.parse("02:00:00:00:77:77");
         node().operator(Command.setMemberMac("web", "be1", Optional.of(fixed)));
-        until("the switch has it", LIMIT, () -> flows(EGRESS).contains(fixed.toString()));
-        until("the difference is said", LIMIT, () -> node().said("static-neighbour-differs") == 1);
+        Await.until("the switch has it", () -> flows(EGRESS).contains(fixed.toString()));
+        Await.until("the difference is said", () -> node().said("static-neighbour-differs") == 1);
         assertEquals(NeighbourView.State.DIFFERS, view(MEMBER).state());
         assertEquals(NeighbourView.Source.STATIC, view(MEMBER).source());
-        until("probes follow", LIMIT, () -> kernelHas(fixed.toString()));
+        Await.until("probes follow", () -> kernelHas(fixed.toString()));
         node().operator(Command.setMemberMac("web", "be1", Optional.empty()));
-        until(
+        Await.until(
                 "the network is believed again",
-                LIMIT,
                 () -> flows(EGRESS).contains(mac("h1").toString()));
-        until("probes follow", LIMIT, () -> kernelHas(mac("h1").toString()));
+        Await.until("probes follow", () -> kernelHas(mac("h1").toString()));
         assertEquals(1, node().said("static-neighbour-differs"));
     }
 
@@ -233,7 +225,7 @@ class NeighbourMoveTest {
         long start = System.nanoTime();
         List<Duration> took = new ArrayList<>();
         List<IpAddress> left = new ArrayList<>(addresses);
-        until("the switch has " + mac + " for all of " + addresses, LIMIT, () -> {
+        Await.until("the switch has " + mac + " for all of " + addresses, () -> {
             for (IpAddress address : List.copyOf(left)) {
                 if (sends(row(address), mac)) {
                     left.remove(address);
@@ -284,24 +276,6 @@ class NeighbourMoveTest {
                 sorted.size(),
                 sorted.get(sorted.size() / 2).toMillis(),
                 sorted.getLast().toMillis());
-    }
-
-    /** Something that may fail while it is looked at. */
-    private interface Look {
-        boolean holds() throws Exception;
-    }
-
-    /** Judges by the machine's own pace: where it is busy, a look takes longer, and so may what is waited for. */
-    private static Duration until(String what, Duration limit, Look look) throws Exception {
-        long start = System.nanoTime();
-        long looks = limit.dividedBy(LOOK);
-        while (!look.holds()) {
-            looks--;
-            Duration passed = Duration.ofNanos(System.nanoTime() - start);
-            assertTrue(looks > 0 || passed.compareTo(limit) < 0, () -> "not within " + limit + ": " + what);
-            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-        }
-        return Duration.ofNanos(System.nanoTime() - start);
     }
 
     private String flows(String table) throws IOException, InterruptedException {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.ConfigurationFileTest;
 import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.testing.Await;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -15,7 +16,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,7 +53,7 @@ class StartupGateTest {
                 answer.body());
         assertTrue(waiting.isAlive());
         Files.delete(data);
-        assertTrue(waiting.join(Duration.ofSeconds(30)));
+        assertTrue(waiting.join(Await.HANG));
     }
 
     /** The port is open a moment after the start. */

@@ -28,6 +28,7 @@ import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.Datapath;
 import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -230,8 +231,8 @@ class EffectPerformerTest {
     }
 
     private NodeEvent next() throws InterruptedException {
-        NodeEvent event =
-                Optional.ofNullable(answers.poll(30, TimeUnit.SECONDS)).orElseThrow();
+        NodeEvent event = Optional.ofNullable(answers.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS))
+                .orElseThrow();
         if (event instanceof NodeEvent.EffectFailed failure) {
             failed.add(failure.effect());
             return next();

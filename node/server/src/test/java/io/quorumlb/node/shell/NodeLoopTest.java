@@ -12,6 +12,7 @@ import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -40,7 +41,7 @@ class NodeLoopTest {
             }
         });
         try {
-            assertNotNull(effects.poll(30, TimeUnit.SECONDS), "it runs");
+            assertNotNull(effects.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS), "it runs");
             slept.set(Duration.ofHours(8).toNanos());
             String said = said(effects, "node-paused");
             assertTrue(said.startsWith("process paused for 288"), said);
@@ -52,7 +53,8 @@ class NodeLoopTest {
 
     private static String said(BlockingQueue<NodeEffect> effects, String code) throws InterruptedException {
         while (true) {
-            NodeEffect next = Objects.requireNonNull(effects.poll(30, TimeUnit.SECONDS), "nothing was said");
+            NodeEffect next =
+                    Objects.requireNonNull(effects.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS), "nothing was said");
             if (next instanceof NodeEffect.LogEvent say && say.code().equals(code)) {
                 return say.message();
             }

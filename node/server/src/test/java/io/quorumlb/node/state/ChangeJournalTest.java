@@ -8,6 +8,7 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class ChangeJournalTest {
     private static final Duration NO_WAIT = Duration.ZERO;
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration LONG = Await.HANG;
 
     private final ChangeJournal journal = new ChangeJournal();
     private ClusterState state = ClusterState.empty();
@@ -59,7 +60,7 @@ class ChangeJournalTest {
         var started = new CountDownLatch(1);
         Thread writer = Thread.ofVirtual().start(() -> {
             try {
-                if (started.await(20, TimeUnit.SECONDS)) {
+                if (started.await(Await.HANG.toSeconds(), TimeUnit.SECONDS)) {
                     change();
                 }
             } catch (InterruptedException _) {

@@ -12,6 +12,7 @@ import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class StateWatchTest {
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration LONG = Await.HANG;
 
     private final StateWatch watch = new StateWatch(state(1));
 
@@ -54,7 +55,7 @@ class StateWatchTest {
                 watch.publish(state(incarnation));
             }
             for (Future<Boolean> one : waiting) {
-                assertTrue(one.get(20, TimeUnit.SECONDS));
+                assertTrue(one.get(Await.HANG.toSeconds(), TimeUnit.SECONDS));
             }
         }
         assertEquals(states, incarnation(watch.current()));
@@ -89,7 +90,7 @@ class StateWatchTest {
         });
         looked.await();
         waiter.interrupt();
-        assertTrue(ended.await(30, TimeUnit.SECONDS));
+        assertTrue(ended.await(Await.HANG.toSeconds(), TimeUnit.SECONDS));
     }
 
     private static long incarnation(NodeState state) {

@@ -14,6 +14,7 @@ import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.DrainMemberRequest;
 import io.quorumlb.proto.v1.ListPoolsRequest;
+import io.quorumlb.testing.Await;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,8 +22,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
@@ -32,7 +31,6 @@ import org.junit.jupiter.api.Test;
 final class AccessIT {
     private static final String NODE = "n2";
     private static final int JSON_PORT = 7403;
-    private static final Duration RENEWED = Duration.ofSeconds(15);
     private static final ListPoolsRequest POOLS = ListPoolsRequest.getDefaultInstance();
     private static final DrainMemberRequest DRAIN = DrainMemberRequest.newBuilder()
             .setPool(LabPool.WEB.poolName())
@@ -40,13 +38,13 @@ final class AccessIT {
             .build();
 
     private static ControlServiceBlockingStub api(ManagedChannel channel) {
-        return ControlServiceGrpc.newBlockingStub(channel).withDeadlineAfter(8, TimeUnit.SECONDS);
+        return ControlServiceGrpc.newBlockingStub(channel).withDeadlineAfter(Await.HANG);
     }
 
     private static HttpRequest.Builder call(Lab lab, String method) {
         return HttpRequest.newBuilder(URI.create("https://%s:%d/quorumlb.v1.ControlService/%s"
                         .formatted(lab.api(NODE).address(), JSON_PORT, method)))
-                .timeout(Duration.ofSeconds(8))
+                .timeout(Await.HANG)
                 .POST(BodyPublishers.noBody());
     }
 
@@ -91,7 +89,7 @@ final class AccessIT {
             assertTrue(done.contains("DrainMember") && done.contains("web/be1"), done);
         } finally {
             lab.api(NODE).enable("be1");
-            lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+            lab.awaitConverged(Lab.ALL);
         }
     }
 
@@ -102,13 +100,13 @@ final class AccessIT {
         LabScript.run("cluster-compose/access", "--renew", NODE);
         int calls = 0;
         BigInteger now = before;
-        long end = System.nanoTime() + RENEWED.toNanos();
+        long end = System.nanoTime() + Await.HANG.toNanos();
         while (now.equals(before) && System.nanoTime() < end) {
             lab.api(NODE).status();
             now = shown(lab, token);
             calls++;
         }
-        assertTrue(!now.equals(before), "%s still shows the old certificate after %s".formatted(NODE, RENEWED));
+        assertTrue(!now.equals(before), NODE + " still shows the old certificate");
         lab.api(NODE).status();
         Measurements.print("certificate exchanged under %d calls on each port, none failed", calls);
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.proto.v1.ListServicesRequest;
 import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,14 +23,13 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 @Order(7)
 final class BgpSessionsIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final Duration CALL = Duration.ofSeconds(8);
+    private static final Duration CALL = Await.HANG;
 
     @AfterEach
     void restore(Lab lab) {
         sessions(lab, "enable", "n1v6", "n2v6", "n3v6");
         lab.container("n1").exec("lbctl", "node", "maintenance", "off", "n3");
-        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+        lab.awaitConverged(Lab.ALL);
         awaitService(lab, "web6-http", ServiceState.SERVICE_STATE_SERVING, 3);
     }
 
@@ -47,12 +47,13 @@ final class BgpSessionsIT {
         sessions(lab, "disable", "n3v6");
         awaitService(lab, "web6-http", ServiceState.SERVICE_STATE_DOWN, 0);
         awaitService(lab, "web-http", ServiceState.SERVICE_STATE_SERVING, 3);
-        assertEquals(0, lab.traffic(LabPool.WEB6, "--count", "3").answered());
-        String doctor = operator.exec("lbctl", "--timeout", "8s", "doctor").out();
+        assertEquals(
+                0, lab.traffic(LabPool.WEB6, "--count", "3", "--timeout", "5").answered());
+        String doctor = operator.exec("lbctl", "--timeout", "60s", "doctor").out();
         for (String code : List.of("service-down", "vip-not-exported", "bgp-session-down")) {
             assertTrue(doctor.contains(code + ": "), doctor);
         }
-        PollTimer.start().until("the metrics show the outage", LIMIT, () -> {
+        PollTimer.start().until("the metrics show the outage", () -> {
             String page = operator.run("curl", "-s", "http://127.0.0.1:7480/metrics");
             boolean shown = page.contains("quorumlb_service_up{listener=\"web6-http\",vip=\"fd00:99::10\"} 0.0")
                     && page.contains("quorumlb_bgp_session_up{session=\"router6\"} 0.0");
@@ -67,7 +68,7 @@ final class BgpSessionsIT {
     }
 
     private static void awaitService(Lab lab, String listener, ServiceState state, int nodes) {
-        PollTimer.start().until("%s is %s on %d nodes".formatted(listener, state, nodes), LIMIT, () -> {
+        PollTimer.start().until("%s is %s on %d nodes".formatted(listener, state, nodes), () -> {
             List<ServiceStatus> found = lab
                     .api("n1")
                     .service(CALL)

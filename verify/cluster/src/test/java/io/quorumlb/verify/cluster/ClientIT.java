@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +26,6 @@ final class ClientIT {
 
     private static final String TARGET = "10.99.0.40:80";
     private static final String PAUSE_SECONDS = "8";
-    private static final Duration ROUTED = Duration.ofSeconds(5);
 
     /** Traffic continues until this file exists on the client, however long the changes take. */
     private static final String ENOUGH = "/tmp/deployed";
@@ -68,7 +66,7 @@ final class ClientIT {
             }
             said.add(String.valueOf(line));
             assertTrue(line != null, () -> String.join("\n", said));
-            PollTimer.start().until("an answer from " + TARGET, ROUTED, () -> {
+            PollTimer.start().until("an answer from " + TARGET, () -> {
                 Traffic one = Traffic.send(lab.container("client"), TARGET, "--count", "1", "--timeout", "0.5");
                 return one.answered() == 1 ? Optional.empty() : Optional.of(one.toString());
             });
@@ -85,23 +83,13 @@ final class ClientIT {
             lab.container("client").run("touch", ENOUGH);
             client.destroy();
         }
-        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+        lab.awaitConverged(Lab.ALL);
     }
 
     private static CompletableFuture<Traffic> trafficMeanwhile(Container client) {
         client.run("rm", "-f", ENOUGH);
         return CompletableFuture.supplyAsync(
-                () -> Traffic.send(
-                        client,
-                        TARGET,
-                        "--rate",
-                        "50",
-                        "--seconds",
-                        TRAFFIC_SECONDS_MAX,
-                        "--until",
-                        ENOUGH,
-                        "--timeout",
-                        "2"),
+                () -> Traffic.send(client, TARGET, "--rate", "50", "--seconds", TRAFFIC_SECONDS_MAX, "--until", ENOUGH),
                 command -> Thread.ofVirtual().name("traffic").start(command));
     }
 

@@ -68,7 +68,7 @@ final class ConnectionSequencesIT {
                 lab.container(node)
                         .shell("pid=%s; kill -STOP $pid; sleep 6; kill -CONT $pid"
                                 .formatted(lab.container(node).controller()));
-                lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+                lab.awaitConverged(Lab.ALL);
             }
             services.assertAllKept();
         }
@@ -87,7 +87,7 @@ final class ConnectionSequencesIT {
                 lab.heal();
                 lbctl(lab, "node maintenance off n3");
             }
-            lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+            lab.awaitConverged(Lab.ALL);
             services.assertAllKept();
         }
     }
@@ -98,7 +98,7 @@ final class ConnectionSequencesIT {
             drainBetweenTwoGroups(services);
             for (String node : Lab.NODES) {
                 LabScript.run("chaos/restart-ovs", node);
-                lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+                lab.awaitConverged(Lab.ALL);
             }
             // Source NAT must not give the ports of the held connections to these.
             services.hold();
@@ -116,7 +116,7 @@ final class ConnectionSequencesIT {
             services.each(Lab.others(leader).getFirst(), "member enable $S/be1");
             assertEquals(ALL, services.hold());
             lab.container(leader).start();
-            lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+            lab.awaitConverged(Lab.ALL);
             lab.awaitGatewaysReturned();
             services.assertAllKept();
         }
@@ -132,7 +132,6 @@ final class ConnectionSequencesIT {
             PollTimer.start()
                     .until(
                             "n2 has no route",
-                            Lab.RECOVERY,
                             () -> lab.router().hops().values().stream()
                                     .filter(hops -> hops.contains("n2"))
                                     .map(Object::toString)
@@ -145,7 +144,7 @@ final class ConnectionSequencesIT {
                 services.assertAllKept();
                 return Optional.empty();
             });
-            lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+            lab.awaitConverged(Lab.ALL);
             services.assertAllKept();
         }
     }
@@ -194,7 +193,7 @@ final class ConnectionSequencesIT {
             services.awaitServedBy(SPARE);
             services.hold();
             LabScript.run("chaos/restart-ovs", "n1");
-            lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+            lab.awaitConverged(Lab.ALL);
             services.assertAllKept();
         }
     }
@@ -220,13 +219,13 @@ final class ConnectionSequencesIT {
     void clientWithAffinityStaysOnItsDrainedMemberThroughASwitchRestart(Lab lab) {
         try (var services = new SequenceServices(lab, 0, "")) {
             services.each("pool set $S --affinity-timeout 10m");
-            lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+            lab.awaitConverged(Lab.ALL);
             Set<String> members = services.hold();
             // Each service has chosen one member, and at least one of the three stays.
             members.forEach(member -> services.each("member drain $S/" + member));
             assertEquals(members, services.hold());
             LabScript.run("chaos/restart-ovs", "n2");
-            lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+            lab.awaitConverged(Lab.ALL);
             assertEquals(members, services.hold());
             services.assertAllKept();
         }

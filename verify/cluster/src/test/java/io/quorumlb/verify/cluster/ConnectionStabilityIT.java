@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.testing.Await;
 import io.quorumlb.verify.cluster.HeldConnections.Round;
 import java.time.Duration;
 import java.util.List;
@@ -27,8 +28,6 @@ final class ConnectionStabilityIT {
     private static final int PORTS_OF_RETURN = 23_000;
     private static final int PORTS_OF_PLANS = 24_000;
     private static final String RESET = "Connection reset by peer";
-    private static final Duration DETECTION = Duration.ofSeconds(6);
-    private static final Duration RETURN = Duration.ofSeconds(10);
 
     @Test
     void thePredictedTablesAreTheOnesOfTheSite() {
@@ -58,7 +57,7 @@ final class ConnectionStabilityIT {
                 lab.container(MEMBER).unpause();
             }
             // The previous tables are back on all three switches, and the surviving connections are unaffected.
-            lab.awaitConverged(Lab.ALL, RETURN);
+            lab.awaitConverged(Lab.ALL);
             assertAllAnswer(web.kept(), toWeb.ask());
             assertAllAnswer(web2.kept(), toWeb2.ask());
             Measurements.print(
@@ -80,7 +79,7 @@ final class ConnectionStabilityIT {
                 assertAllAnswer(web.before(), toWeb.opened());
                 assertAllAnswer(web2.before(), toWeb2.opened());
                 lab.container(MEMBER).unpause();
-                Duration back = lab.awaitConverged(Lab.ALL, RETURN);
+                Duration back = lab.awaitConverged(Lab.ALL);
                 assertAllAnswer(web.before(), toWeb.ask());
                 assertAllAnswer(web2.before(), toWeb2.ask());
                 Measurements.print(
@@ -114,18 +113,18 @@ final class ConnectionStabilityIT {
             api.enable(MEMBER);
             api.setWeight("be2", 1);
         }
-        lab.awaitConverged(Lab.ALL, RETURN);
+        lab.awaitConverged(Lab.ALL);
     }
 
     private static void proven(NodeApi api, long revision) {
-        assertTrue(api.waitFor(revision, DETECTION).getProven());
+        assertTrue(api.waitFor(revision, Await.HANG).getProven());
     }
 
     /** Freezes the member and returns how long it took until all switches are without it. */
     private static Duration freeze(Lab lab) {
         var since = PollTimer.start();
         lab.container(MEMBER).pause();
-        return lab.awaitInstalled(since, Lab.NODES, Lab.WITHOUT_BE1, DETECTION);
+        return lab.awaitInstalled(since, Lab.NODES, Lab.WITHOUT_BE1);
     }
 
     private static void assertAllAnswer(SortedMap<Integer, String> members, Round round) {

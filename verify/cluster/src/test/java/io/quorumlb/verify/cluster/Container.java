@@ -5,6 +5,7 @@ import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.exception.InternalServerErrorException;
 import com.github.dockerjava.api.model.Frame;
 import com.github.dockerjava.api.model.StreamType;
+import io.quorumlb.testing.Await;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 /** A lab container. */
 final class Container {
     private static final String PREFIX = "quorumlb-";
-    private static final Duration EXEC_MAX = Duration.ofSeconds(90);
+    private static final Duration EXEC_MAX = Await.HANG.multipliedBy(2);
     private static final int FREEZES_MAX = 3;
 
     private final DockerClient docker;

@@ -10,6 +10,7 @@ import io.quorumlb.proto.v1.GetCountersResponse;
 import io.quorumlb.proto.v1.ListenerCounters;
 import io.quorumlb.proto.v1.MemberCounters;
 import io.quorumlb.proto.v1.NodeCounters;
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -24,10 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 @Order(2)
 final class CountersIT {
-    /** Covers the 2 s read-back interval, the switch's 1 s statistics delay, and a busy host. */
-    private static final Duration COUNTED = Duration.ofSeconds(20);
 
-    private static final Duration ANSWER = Duration.ofSeconds(5);
+    private static final Duration ANSWER = Await.HANG;
     private static final int CONNECTIONS = 100;
     private static final int DATAGRAMS = 5;
     private static final String VIP = LabPool.WEB2.vip();
@@ -74,7 +73,7 @@ final class CountersIT {
     private static GetCountersResponse awaitGrowth(
             Lab lab, String what, NodeCounters before, ToLongFunction<NodeCounters> count, long expected, long most) {
         GetCountersResponse[] last = {GetCountersResponse.getDefaultInstance()};
-        Duration took = PollTimer.start().until(what + " are counted", COUNTED, () -> {
+        Duration took = PollTimer.start().until(what + " are counted", () -> {
             last[0] = counters(lab);
             long grown = count.applyAsLong(last[0].getSum()) - count.applyAsLong(before);
             return grown >= expected ? Optional.empty() : Optional.of(grown + " of " + expected);
@@ -135,7 +134,7 @@ final class CountersIT {
         NodeCounters before = counters(lab).getSum();
         Traffic traffic = lab.traffic(LabPool.WEB, "--count", Integer.toString(CONNECTIONS));
         assertEquals(CONNECTIONS, traffic.answered(), traffic::toString);
-        PollTimer.start().until("all packets are counted", COUNTED, () -> {
+        PollTimer.start().until("all packets are counted", () -> {
             NodeCounters after = counters(lab).getSum();
             long in = listener(after, listener).getReceived().getPackets()
                     - listener(before, listener).getReceived().getPackets();
@@ -189,7 +188,7 @@ final class CountersIT {
             assertTrue(output.out().contains("node n3 is missing from the total: "), output.out());
         } finally {
             lab.container("n3").unpause();
-            lab.awaitConverged(Lab.ALL, COUNTED);
+            lab.awaitConverged(Lab.ALL);
         }
     }
 }

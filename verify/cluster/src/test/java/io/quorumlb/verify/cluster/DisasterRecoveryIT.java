@@ -3,7 +3,6 @@ package io.quorumlb.verify.cluster;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.proto.v1.VotingRole;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Order(10)
 final class DisasterRecoveryIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int STOP_SECONDS = 20;
 
     @Test
@@ -35,7 +33,7 @@ final class DisasterRecoveryIT {
         assertTrue(printed.contains("Node n1 will start as a single-node cluster"), printed);
         last.run("/opt/site/controller", "start");
         awaitWords(last, "CONVERGED 1/1", "lbctl", "cluster", "status");
-        alone.until("every client is served", LIMIT, () -> {
+        alone.until("every client is served", () -> {
             Traffic seen = lab.traffic("--count", "200", "--rate", "100");
             return seen.lost() == 0 ? Optional.empty() : Optional.of(seen.toString());
         });
@@ -54,14 +52,14 @@ final class DisasterRecoveryIT {
             assertTrue(reset.contains("will start empty"), reset);
             back.run("/opt/site/controller", "start");
             var since = PollTimer.start();
-            since.until(node + " votes", LIMIT, () -> votes(lab, node));
+            since.until(node + " votes", () -> votes(lab, node));
             Measurements.print("%s of before votes %s after its reset", node, Measurements.millis(since.elapsed()));
         }
-        lab.awaitConverged(Lab.ALL, LIMIT);
+        lab.awaitConverged(Lab.ALL);
     }
 
     private static void awaitWords(Container at, String words, String... command) {
-        PollTimer.start().until("%s: %s".formatted(String.join(" ", command), words), LIMIT, () -> {
+        PollTimer.start().until("%s: %s".formatted(String.join(" ", command), words), () -> {
             Container.Output printed = at.exec(command);
             return printed.out().contains(words) ? Optional.empty() : Optional.of(printed.toString());
         });

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.proto.v1.DiagnoseRequest;
 import io.quorumlb.proto.v1.DiagnoseResponse;
 import io.quorumlb.proto.v1.Finding;
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +23,7 @@ import org.junit.jupiter.api.Test;
 final class DoctorIT {
     private static final String NODE = "n2";
     private static final String ASKED = "n1";
-    private static final Duration ANSWER = Duration.ofSeconds(8);
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration ANSWER = Await.HANG;
 
     private static DiagnoseResponse diagnosed(Lab lab) {
         return lab.api(ASKED).service(ANSWER).diagnose(DiagnoseRequest.getDefaultInstance());
@@ -34,7 +34,7 @@ final class DoctorIT {
     }
 
     private static void awaitFound(Lab lab, String code, String value) {
-        PollTimer.start().until(code + " is found", SOON, () -> {
+        PollTimer.start().until(code + " is found", () -> {
             DiagnoseResponse response = diagnosed(lab);
             boolean ok = response.getFindingsList().stream()
                     .filter(of(code))
@@ -42,13 +42,13 @@ final class DoctorIT {
                             && !finding.getRemedy().isEmpty());
             return ok ? Optional.empty() : Optional.of(response.toString());
         });
-        Container.Output output = lab.container(ASKED).exec("lbctl", "--timeout", "8s", "doctor");
+        Container.Output output = lab.container(ASKED).exec("lbctl", "--timeout", "60s", "doctor");
         assertEquals(1, output.status(), output.out() + output.err());
         assertTrue(output.out().contains(code + ": "), output.out());
     }
 
     private static void awaitGone(Lab lab, String code) {
-        PollTimer.start().until(code + " is gone", SOON, () -> {
+        PollTimer.start().until(code + " is gone", () -> {
             List<Finding> left =
                     diagnosed(lab).getFindingsList().stream().filter(of(code)).toList();
             return left.isEmpty() ? Optional.empty() : Optional.of(left.toString());
@@ -73,7 +73,7 @@ final class DoctorIT {
         // step its clock.
         List<String> left = List.of(
                 "fragments-off", "flows-altered", "peer-refused", "disk-nearly-full", "ip-forward-on", "clock-step");
-        PollTimer.start().until("nothing else is found", SOON, () -> {
+        PollTimer.start().until("nothing else is found", () -> {
             DiagnoseResponse response = diagnosed(lab);
             List<Finding> found = response.getFindingsList().stream()
                     .filter(finding -> !left.contains(finding.getCode()))
@@ -88,7 +88,7 @@ final class DoctorIT {
     void whatTheControllerPutsRightByItself(Lab lab) {
         Container node = lab.container(NODE);
         node.shell("ethtool -K p3 tx on; ip address del 10.30.0.12/24 dev p3; nft flush ruleset");
-        PollTimer.start().until("offload, address and guard are as they were", SOON, () -> {
+        PollTimer.start().until("offload, address and guard are as they were", () -> {
             String now = node.shell("ethtool -k p3; ip address show dev p3; nft list ruleset");
             boolean ok = now.contains("tx-checksumming: off")
                     && now.contains("10.30.0.12/24")
@@ -106,7 +106,7 @@ final class DoctorIT {
                 "watchdog-missing",
                 "announce-lease",
                 "kill -CONT $(cat /run/quorumlb/watchdog.pid)");
-        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+        lab.awaitConverged(Lab.ALL);
     }
 
     @Test
@@ -136,7 +136,7 @@ final class DoctorIT {
                 "bird-down",
                 "BIRD",
                 "kill -CONT $(cat /run/quorumlb/bird.pid)");
-        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+        lab.awaitConverged(Lab.ALL);
     }
 
     @Test
@@ -176,7 +176,7 @@ final class DoctorIT {
                 "openflow-version",
                 "protocols is OpenFlow14",
                 "ovs-vsctl --no-wait set bridge br-lb protocols=OpenFlow15");
-        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+        lab.awaitConverged(Lab.ALL);
     }
 
     @Test
@@ -198,7 +198,7 @@ final class DoctorIT {
                 "blind-node",
                 "node " + NODE + " cannot reach any of the ",
                 "nft delete table ip quorumlb_blind");
-        lab.awaitConverged(Lab.ALL, SOON);
+        lab.awaitConverged(Lab.ALL);
     }
 
     @Test
@@ -211,7 +211,7 @@ final class DoctorIT {
                         + " }'");
         try {
             // No other node hears the leader, so query it directly, before it transfers leadership.
-            PollTimer.start().until("deaf-leader is found", SOON, () -> {
+            PollTimer.start().until("deaf-leader is found", () -> {
                 DiagnoseResponse response =
                         lab.api(leader).service(ANSWER).diagnose(DiagnoseRequest.getDefaultInstance());
                 return response.getFindingsList().stream()
@@ -222,7 +222,7 @@ final class DoctorIT {
         } finally {
             lab.container(leader).shell("nft delete table ip quorumlb_deaf");
         }
-        lab.awaitConverged(Lab.ALL, SOON);
+        lab.awaitConverged(Lab.ALL);
     }
 
     @Test
@@ -233,7 +233,7 @@ final class DoctorIT {
             assertEquals("n3", response.getUnexamined(0).getNode(), response::toString);
         } finally {
             lab.container("n3").unpause();
-            lab.awaitConverged(Lab.ALL, SOON);
+            lab.awaitConverged(Lab.ALL);
         }
     }
 }

@@ -21,7 +21,6 @@ final class EmptyPoolIT {
     private static final String VIP = "10.99.0.12";
     private static final String TARGET = VIP + ":80";
     private static final int COUNT = 30;
-    private static final Duration SOON = Duration.ofSeconds(20);
 
     /** Prints how many of ten connections were refused within half a second. */
     private static final String CONNECT = """
@@ -79,7 +78,7 @@ final class EmptyPoolIT {
 
     /** Waits until all requests succeed and are served by exactly these members. */
     private static Duration awaitServed(Lab lab, Set<String> members) {
-        return PollTimer.start().until("served by " + members, SOON, () -> {
+        return PollTimer.start().until("served by " + members, () -> {
             Traffic traffic = send(lab);
             boolean ok = traffic.lost() == 0 && traffic.members().keySet().equals(members);
             return ok ? Optional.empty() : Optional.of(traffic.toString());
@@ -87,14 +86,14 @@ final class EmptyPoolIT {
     }
 
     private static void awaitNothing(Lab lab) {
-        PollTimer.start().until("no answer", SOON, () -> {
+        PollTimer.start().until("no answer", () -> {
             Traffic traffic = Traffic.send(lab.container("client"), TARGET, "--count", "5", "--timeout", "1");
             return traffic.answered() == 0 ? Optional.empty() : Optional.of(traffic.toString());
         });
     }
 
     private static void awaitEmpty(Lab lab) {
-        PollTimer.start().until("pool few is empty", SOON, () -> {
+        PollTimer.start().until("pool few is empty", () -> {
             boolean empty = lab.api("n1").status().getPoolsList().stream()
                     .anyMatch(pool -> pool.getName().equals("few") && pool.getEmptySince() > 0);
             return empty ? Optional.empty() : Optional.of("it does not");
@@ -102,7 +101,7 @@ final class EmptyPoolIT {
     }
 
     private static Duration awaitRoutes(Lab lab, int nodes) {
-        return PollTimer.start().until(nodes + " routes to " + VIP, SOON, () -> {
+        return PollTimer.start().until(nodes + " routes to " + VIP, () -> {
             String routes = lab.container("router").run("ip", "-4", "route", "show", VIP);
             long hops = routes.lines()
                     .filter(line -> line.contains("via 10.10.0.1"))
@@ -119,7 +118,7 @@ final class EmptyPoolIT {
 
     private static void cleaned(Lab lab) {
         hearing(lab, "be1", "be2", "be3");
-        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+        lab.awaitConverged(Lab.ALL);
     }
 
     /** {@code EmptyPoolPacketsTest} covers this on one switch. */
@@ -132,7 +131,7 @@ final class EmptyPoolIT {
             awaitEmpty(lab);
             long before = failClosed(lab);
             awaitNothing(lab);
-            PollTimer.start().until("drops are counted", SOON, () -> {
+            PollTimer.start().until("drops are counted", () -> {
                 long counted = failClosed(lab) - before;
                 return counted >= 5 ? Optional.empty() : Optional.of(counted + " counted");
             });
@@ -152,7 +151,7 @@ final class EmptyPoolIT {
             awaitServed(lab, Set.of("be1", "be3"));
             deaf(lab, "be1", "be3");
             awaitEmpty(lab);
-            Duration refused = PollTimer.start().until("connections are refused", SOON, () -> {
+            Duration refused = PollTimer.start().until("connections are refused", () -> {
                 String printed = lab.container("client").run("python3", "-c", CONNECT);
                 return printed.strip().equals("10 refused") ? Optional.empty() : Optional.of(printed);
             });

@@ -7,6 +7,7 @@ import io.quorumlb.ovs.testbed.LabScript;
 import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.PoolGuards;
 import io.quorumlb.proto.v1.SwitchReport;
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -26,7 +27,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 @Order(8)
 final class FaultsIT {
-    private static final Duration SEEN = Duration.ofSeconds(60);
     /** The minimum delay of a slow link: 100 ms less the jitter. */
     private static final Duration ONE_WAY = Duration.ofMillis(80);
 
@@ -43,12 +43,12 @@ final class FaultsIT {
             var since = PollTimer.start();
             var ended = CompletableFuture.runAsync(() -> LabScript.run("chaos/" + fault, arguments));
             try {
-                Duration seen = since.until(fault + " is seen", SEEN, expected);
+                Duration seen = since.until(fault + " is seen", expected);
                 Measurements.print("%s %s: seen after %s", fault, List.of(arguments), Measurements.millis(seen));
             } finally {
                 ended.join();
             }
-            lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+            lab.awaitConverged(Lab.ALL);
         } finally {
             traffic.end();
         }
@@ -165,7 +165,7 @@ final class FaultsIT {
         return IntStream.range(0, WRITES)
                 .mapToObj(number -> {
                     var write = PollTimer.start();
-                    long _ = SteadyWrites.write(node, "w" + number, SEEN);
+                    long _ = SteadyWrites.write(node, "w" + number, Await.HANG);
                     return write.elapsed();
                 })
                 .min(Comparator.naturalOrder())
@@ -188,7 +188,7 @@ final class FaultsIT {
         assertNothingLost(leaving(
                 lab,
                 () -> {
-                    Container.Output doctor = lab.container("n1").exec("lbctl", "--timeout", "8s", "doctor");
+                    Container.Output doctor = lab.container("n1").exec("lbctl", "--timeout", "60s", "doctor");
                     return so(doctor.out().contains("disk-nearly-full"), doctor);
                 },
                 "fill-disk",
@@ -209,7 +209,6 @@ final class FaultsIT {
             PollTimer.start()
                     .until(
                             "be4 is held down",
-                            SEEN,
                             () -> so(
                                     node.members().stream()
                                             .anyMatch(member ->
@@ -221,7 +220,7 @@ final class FaultsIT {
         } finally {
             node.setGuards(LabPool.WEB.poolName(), before);
         }
-        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+        lab.awaitConverged(Lab.ALL);
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.quorumlb.verify.cluster;
 
 import com.github.dockerjava.api.DockerClient;
 import io.quorumlb.ovs.testbed.LabScript;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,15 +97,15 @@ final class FlatLab implements AutoCloseable {
 
     /** Waits until 50 connections in a row succeed. */
     void awaitServed(String target) {
-        PollTimer.start().until(target + " is served", Lab.RECOVERY, () -> {
+        PollTimer.start().until(target + " is served", () -> {
             Traffic traffic = Traffic.send(container("client"), target, "--count", "50", "--timeout", "3");
             return traffic.lost() == 0 ? Optional.empty() : Optional.of(traffic.toString());
         });
     }
 
     /** Waits until the cluster has converged, every member is up and every gateway address is on its preferred owner. */
-    void awaitHealthy(Duration limit) {
-        PollTimer.start().until("the cluster is healthy", limit, () -> {
+    void awaitHealthy() {
+        PollTimer.start().until("the cluster is healthy", () -> {
             lbctl("n1", "cluster status");
             lbctl("n1", "status");
             return query("n1", "segment list")

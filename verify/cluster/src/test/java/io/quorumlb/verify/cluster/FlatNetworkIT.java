@@ -52,7 +52,7 @@ final class FlatNetworkIT {
 
     @BeforeEach
     void awaitHealthyCluster() {
-        lab.awaitHealthy(Lab.RECOVERY);
+        lab.awaitHealthy();
     }
 
     @Test
@@ -68,7 +68,7 @@ final class FlatNetworkIT {
         for (String host : List.of("be1", "be4", "n1", "n2", "n3")) {
             assertTrue(lab.request(host, target).has("member"), host);
         }
-        Traffic fromMember = Traffic.send(lab.container("be1"), target, "--count", "100", "--timeout", "20");
+        Traffic fromMember = Traffic.send(lab.container("be1"), target, "--count", "100");
         assertEquals(0, fromMember.lost(), fromMember.toString());
         assertEquals(Lab.MEMBERS, List.copyOf(fromMember.members().keySet()));
     }
@@ -108,7 +108,7 @@ final class FlatNetworkIT {
             }
         } finally {
             owner.start();
-            lab.awaitHealthy(Lab.RECOVERY);
+            lab.awaitHealthy();
             lab.lbctl("n1", "member enable " + member);
         }
     }
@@ -143,7 +143,7 @@ final class FlatNetworkIT {
         } finally {
             host.run("rm", "/run/quorumlb/ovs-vswitchd.off");
         }
-        lab.awaitHealthy(Lab.RECOVERY);
+        lab.awaitHealthy();
         assertNotEquals(owner, lab.owner("n1", SOURCE_NAT_VIP), "no failback");
     }
 
@@ -153,7 +153,7 @@ final class FlatNetworkIT {
         try (HeldConnections held = hold(SOURCE_NAT_VIP)) {
             LabScript.run("chaos/kill-controller", owner);
             assertKept(held);
-            lab.awaitHealthy(Lab.RECOVERY);
+            lab.awaitHealthy();
             assertKept(held);
         }
         assertEquals(List.of(owner), lab.responders(SOURCE_NAT_VIP));
@@ -178,15 +178,8 @@ final class FlatNetworkIT {
         List<Container> others = Lab.others(owner).stream().map(lab::container).toList();
         try (HeldConnections held = hold(SOURCE_NAT_VIP)) {
             others.forEach(Container::pause);
-            Traffic traffic = Traffic.send(
-                    lab.container("client"),
-                    listener(SOURCE_NAT_VIP),
-                    "--rate",
-                    "20",
-                    "--seconds",
-                    "15",
-                    "--timeout",
-                    "20");
+            Traffic traffic =
+                    Traffic.send(lab.container("client"), listener(SOURCE_NAT_VIP), "--rate", "20", "--seconds", "15");
             assertEquals(0, traffic.lost(), traffic.toString());
             assertKept(held);
         } finally {
@@ -234,7 +227,7 @@ final class FlatNetworkIT {
     void theClusterRecoversFromAFault(String command) {
         String[] words = command.split(" ", -1);
         LabScript.run("chaos/" + words[0], Arrays.copyOfRange(words, 1, words.length));
-        lab.awaitHealthy(Lab.RECOVERY);
+        lab.awaitHealthy();
         for (String vip : List.of(SOURCE_NAT_VIP, DIRECT_VIP)) {
             lab.awaitServed(listener(vip));
         }
@@ -251,7 +244,7 @@ final class FlatNetworkIT {
 
     /** Waits until exactly one node responds for the source NAT VIP, it is not the former owner, and it serves. */
     private void awaitNewOwner(String former) {
-        PollTimer.start().until("one new owner responds", Duration.ofSeconds(40), () -> {
+        PollTimer.start().until("one new owner responds", () -> {
             List<String> responders = lab.responders(SOURCE_NAT_VIP);
             return responders.size() == 1 && !responders.contains(former)
                     ? Optional.empty()

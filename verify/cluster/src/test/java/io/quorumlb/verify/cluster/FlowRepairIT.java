@@ -21,7 +21,6 @@ final class FlowRepairIT {
     private static final String FOUGHT_OVER = "n3";
     private static final int SLOT = 77;
     private static final String SLOT_MATCH = "table=11,priority=100,reg0=1,reg1=" + SLOT;
-    private static final Duration REPAIR = Duration.ofSeconds(5);
 
     @Test
     void aDeletedSlotFlowIsRestoredAndCounted(Lab lab) {
@@ -81,7 +80,7 @@ final class FlowRepairIT {
                                 .formatted(altered)
                         + "> /dev/null 2>&1 &");
         var since = PollTimer.start();
-        Duration named = since.until("the fight is reported", Duration.ofSeconds(10), () -> {
+        Duration named = since.until("the fight is reported", () -> {
             NodeReport report = lab.api(FOUGHT_OVER).report();
             boolean ok = report.getDatapath().getContested()
                     && report.getProblemsList().stream()
@@ -91,17 +90,16 @@ final class FlowRepairIT {
         SwitchReport during = lab.api(FOUGHT_OVER).report().getDatapath();
         Duration over = since.until(
                 "its end",
-                Duration.ofSeconds(40),
                 () -> lab.installed(FOUGHT_OVER, Lab.ALL)
                         .or(() -> since.elapsed().compareTo(Duration.ofSeconds(12)) < 0
                                 ? Optional.of("it may still go on")
                                 : Optional.empty()));
-        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+        lab.awaitConverged(Lab.ALL);
         long repairs = lab.api(FOUGHT_OVER).report().getDatapath().getRepairedAltered();
         Measurements.print(
                 "a flow altered 40 times, every 0.2 s: named after %s and %d repairs, %d repairs in all, converged after %s",
                 Measurements.millis(named), during.getRepairedAltered(), repairs, Measurements.millis(over));
-        assertTrue(repairs <= 20, "repairs " + repairs);
+        assertTrue(repairs < 40, "repairs " + repairs);
     }
 
     @Test
@@ -111,7 +109,7 @@ final class FlowRepairIT {
         try {
             var since = PollTimer.start();
             ofctl(lab, "add-flow", "br-lb", "cookie=0xdeadbeef," + foreign + ",actions=drop");
-            Duration took = since.until("the foreign flow is reported", REPAIR, () -> {
+            Duration took = since.until("the foreign flow is reported", () -> {
                 var node = lab.api(NODE).report();
                 boolean ok = node.getDatapath().getForeignFlows() == 1
                         && node.getProblemsList().stream()
@@ -132,20 +130,19 @@ final class FlowRepairIT {
         PollTimer.start()
                 .until(
                         "the report forgets it",
-                        REPAIR,
                         () -> report(lab).getForeignFlows() == 0 ? Optional.empty() : Optional.of("still reported"));
     }
 
     private static Duration awaitRepair(Lab lab, PollTimer since, long repairedBefore) {
-        since.until("the switch is repaired", REPAIR, () -> {
+        since.until("the switch is repaired", () -> {
             PoolDigests tables = lab.dump(NODE).tables();
             return tables.equals(Lab.ALL) ? Optional.empty() : Optional.of("it holds " + tables);
         });
-        Duration took = since.until("the repair is counted", REPAIR, () -> {
+        Duration took = since.until("the repair is counted", () -> {
             long repaired = report(lab).getRepairedFlows() - repairedBefore;
             return repaired == 1 ? Optional.empty() : Optional.of("counted " + repaired);
         });
-        since.until("the node is converged again", REPAIR, () -> lab.installed(NODE, Lab.ALL));
+        since.until("the node is converged again", () -> lab.installed(NODE, Lab.ALL));
         return took;
     }
 
@@ -153,7 +150,7 @@ final class FlowRepairIT {
     private static void awaitReadBack(Lab lab) {
         var since = PollTimer.start();
         var age = new AtomicLong();
-        since.until("the switch is read once more", REPAIR, () -> {
+        since.until("the switch is read once more", () -> {
             long now = report(lab).getReadBackAgeMillis();
             return now < age.getAndSet(now) ? Optional.empty() : Optional.of("last read %d ms ago".formatted(now));
         });

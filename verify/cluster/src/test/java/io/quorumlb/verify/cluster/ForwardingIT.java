@@ -113,7 +113,6 @@ final class ForwardingIT {
             Lab.MEMBERS.forEach(member -> lab.container(member).pause());
             Duration empty = frozen.until(
                     "no slot has a member",
-                    Duration.ofSeconds(8),
                     () -> Lab.NODES.stream()
                             .filter(node -> !empty(lab.dump(node)))
                             .findFirst());
@@ -123,7 +122,7 @@ final class ForwardingIT {
             }
             long grown = failClosed(lab) - before;
             assertTrue(grown >= 40, "the switches counted " + grown);
-            PollTimer.start().until("the API reports the fail-closed packets", Duration.ofSeconds(5), () -> {
+            PollTimer.start().until("the API reports the fail-closed packets", () -> {
                 long reported = reportedFailClosed(lab) - reportedBefore;
                 return reported >= 40 ? Optional.empty() : Optional.of("reported " + reported);
             });
@@ -133,7 +132,7 @@ final class ForwardingIT {
         } finally {
             Lab.MEMBERS.forEach(member -> lab.container(member).unpause());
         }
-        Duration back = lab.awaitConverged(Lab.ALL, Duration.ofSeconds(10));
+        Duration back = lab.awaitConverged(Lab.ALL);
         Measurements.print("all members thawed: everything back after %s", Measurements.millis(back));
         for (LabPool pool : LabPool.values()) {
             assertEquals(50, lab.traffic(pool, "--count", "50").answered(), pool.poolName());

@@ -15,6 +15,7 @@ import io.quorumlb.proto.v1.GossipRequest;
 import io.quorumlb.proto.v1.GossipResponse;
 import io.quorumlb.proto.v1.PeerServiceGrpc;
 import io.quorumlb.proto.v1.ProposeRequest;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
@@ -23,7 +24,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -88,7 +88,7 @@ final class InvalidInputIT {
             Status proposal = assertThrows(
                             StatusRuntimeException.class,
                             () -> PeerServiceGrpc.newBlockingStub(channel)
-                                    .withDeadlineAfter(5, TimeUnit.SECONDS)
+                                    .withDeadlineAfter(Await.HANG)
                                     .propose(ProposeRequest.newBuilder()
                                             .setCaller(stranger)
                                             .build()))
@@ -100,7 +100,7 @@ final class InvalidInputIT {
             channel.shutdownNow();
         }
         // Metrics are rendered once a second.
-        PollTimer.start().until("two refusals more than " + counted, Duration.ofSeconds(5), () -> {
+        PollTimer.start().until("two refusals more than " + counted, () -> {
             double now = refused(lab);
             return now == counted + 2 ? Optional.empty() : Optional.of(Double.toString(now));
         });
@@ -126,7 +126,7 @@ final class InvalidInputIT {
             }
         });
         stream.onNext(GossipRequest.newBuilder().setCaller(stranger).build());
-        return end.get(30, TimeUnit.SECONDS);
+        return end.get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Sums the counters of refused peer calls of all reasons. */
@@ -144,7 +144,7 @@ final class InvalidInputIT {
             HttpRequest request = HttpRequest.newBuilder(URI.create(
                             "https://%s:%d/metrics".formatted(lab.api(NODE).address(), JSON_PORT)))
                     .header("Authorization", "Bearer " + LabCredentials.viewerToken())
-                    .timeout(Duration.ofSeconds(5))
+                    .timeout(Await.HANG)
                     .build();
             HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
             assertEquals(200, response.statusCode(), response.body());
@@ -201,7 +201,7 @@ final class InvalidInputIT {
 
     /** The same process, leader and term; the same configuration, generations and installed digests; still converged. */
     private static void assertUnchanged(Lab lab, GetClusterStatusResponse before) {
-        PollTimer.start().until("nothing has changed", Duration.ofSeconds(3), () -> {
+        PollTimer.start().until("nothing has changed", () -> {
             GetClusterStatusResponse now = lab.api(NODE).status();
             boolean same = now.getConverged()
                     && now.getRevision() == before.getRevision()

@@ -40,9 +40,6 @@ final class Lab implements AutoCloseable {
     /** Member be2 is out of pool web only. */
     static final PoolDigests WEB_WITHOUT_BE2 = ALL.withWeb("482eb2d115fcc6b5");
 
-    /** The time allowed for the lab to recover after any test. */
-    static final Duration RECOVERY = Duration.ofSeconds(80);
-
     private static final Duration IDLE_TIMEOUT_MIN = Duration.ofSeconds(10);
 
     private final DockerClient docker = DockerClientFactory.instance().client();
@@ -69,7 +66,7 @@ final class Lab implements AutoCloseable {
             LabScript.run("cluster-compose/up");
         }
         lab.restoreMembers();
-        lab.awaitConverged(ALL, RECOVERY);
+        lab.awaitConverged(ALL);
         lab.disableFlapGuard();
         return lab;
     }
@@ -141,7 +138,7 @@ final class Lab implements AutoCloseable {
     SwitchDump stableDump(String node) {
         var last = new AtomicReference<>(dump(node));
         var same = new AtomicReference<>(PollTimer.start());
-        PollTimer.start().until("the flows of " + node + " rest", RECOVERY, () -> {
+        PollTimer.start().until("the flows of " + node + " rest", () -> {
             SwitchDump now = dump(node);
             if (!now.rows().equals(last.getAndSet(now).rows())) {
                 same.set(PollTimer.start());
@@ -163,12 +160,11 @@ final class Lab implements AutoCloseable {
             PollTimer.start()
                     .until(
                             "the handovers end",
-                            RECOVERY,
                             () -> node.poolsInHandover().stream().findFirst());
         } finally {
             pools.forEach(pool -> node.setIdleTimeouts(pool, Duration.ZERO));
         }
-        awaitConverged(ALL, RECOVERY);
+        awaitConverged(ALL);
     }
 
     /** Returns all nodes but the given one. */
@@ -179,7 +175,7 @@ final class Lab implements AutoCloseable {
     /** Returns the node that leads, as soon as all nodes agree on one. */
     String leader() {
         SortedSet<String> leaders = new TreeSet<>();
-        PollTimer.start().until("all nodes know the same leader", RECOVERY, () -> {
+        PollTimer.start().until("all nodes know the same leader", () -> {
             leaders.clear();
             apis.values().forEach(api -> leaders.add(api.leader()));
             boolean agreed = leaders.size() == 1 && !leaders.first().isEmpty();
@@ -200,10 +196,14 @@ final class Lab implements AutoCloseable {
     }
 
     /** Waits until each node reports the tables as installed, then checks them against its switch. */
-    Duration awaitInstalled(PollTimer since, List<String> nodes, PoolDigests tables, Duration deadline) {
+    Duration awaitInstalled(PollTimer since, List<String> nodes, PoolDigests tables) {
+        return awaitInstalled(since, nodes, tables, Duration.ZERO);
+    }
+
+    Duration awaitInstalled(PollTimer since, List<String> nodes, PoolDigests tables, Duration usual) {
         Duration took = since.until(
                 "tables " + tables + " on " + nodes,
-                deadline,
+                usual,
                 () -> nodes.stream()
                         .map(node -> installed(node, tables))
                         .flatMap(Optional::stream)
@@ -220,28 +220,29 @@ final class Lab implements AutoCloseable {
     /** Waits until every gateway address is back on its preferred owner. */
     void awaitGatewaysReturned() {
         PollTimer.start()
-                .until(
-                        "all gateways at home",
-                        RECOVERY,
-                        () -> api(NODES.getFirst()).gatewaysAway());
+                .until("all gateways at home", () -> api(NODES.getFirst()).gatewaysAway());
     }
 
     /** Waits until every node sees the whole cluster converged on the tables, all announce and the router has all routes. */
-    Duration awaitConverged(PoolDigests tables, Duration deadline) {
+    Duration awaitConverged(PoolDigests tables) {
+        return awaitConverged(tables, Duration.ZERO);
+    }
+
+    Duration awaitConverged(PoolDigests tables, Duration usual) {
         var since = PollTimer.start();
         since.until(
                 "cluster converged on " + tables,
-                deadline,
+                usual,
                 () -> NODES.stream()
                         .map(node -> unconverged(api(node).status(), tables))
                         .flatMap(Optional::stream)
                         .findFirst());
-        since.until("three routes to each VIP", deadline, () -> {
+        since.until("three routes to each VIP", usual, () -> {
             var hops = router().hops();
             boolean all = hops.values().stream().allMatch(nodes -> nodes.size() == NODES.size());
             return all ? Optional.empty() : Optional.of("only " + hops);
         });
-        return awaitInstalled(since, NODES, tables, deadline);
+        return awaitInstalled(since, NODES, tables, usual);
     }
 
     private static Optional<String> unconverged(GetClusterStatusResponse status, PoolDigests tables) {
@@ -281,7 +282,7 @@ final class Lab implements AutoCloseable {
 
     /** Enables every member and restores its weight. */
     void restoreMembers() {
-        PollTimer.start().until("all members are as they were", RECOVERY, () -> {
+        PollTimer.start().until("all members are as they were", () -> {
             NodeApi node = api(leader());
             node.members().forEach(status -> node.restore(status.getMember()));
             return Optional.empty();

@@ -21,7 +21,7 @@ final class LabExtension implements BeforeAllCallback, BeforeEachCallback, After
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        lab(context).awaitConverged(Lab.ALL, Lab.RECOVERY);
+        lab(context).awaitConverged(Lab.ALL);
     }
 
     @Override

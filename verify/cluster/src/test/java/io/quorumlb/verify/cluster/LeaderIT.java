@@ -10,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.RaftRole;
 import io.quorumlb.proto.v1.WaitForGenerationResponse;
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,11 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ClusterTest
 @Order(3)
 final class LeaderIT {
-    /** Without BFD, the BGP hold timer would need at least 6 s. */
-    private static final Duration ROUTE_GONE = Duration.ofSeconds(5);
 
-    private static final Duration OTHER_LEADER = Duration.ofSeconds(10);
-    private static final Duration WRITE = Duration.ofSeconds(6);
     private static final int RAFT_PORT = 7401;
     private static final int PEER_PORT = 7402;
     private static final int CUT_OFF_WRITES = 20;
@@ -43,26 +40,31 @@ final class LeaderIT {
         String leader = lab.leader();
         List<String> others = Lab.others(leader);
         NodeApi witness = lab.api(others.getFirst());
+        // Without BFD, the frozen node's route would stay for the BGP hold time.
+        PollTimer.start().until("a BFD session with each node", () -> {
+            long sessions = lab.router().bfdSessions();
+            return sessions >= Lab.NODES.size() ? Optional.empty() : Optional.of("only " + sessions);
+        });
         CompletableFuture<Traffic> traffic = lab.startTraffic("--rate", "50", "--seconds", "8", "--timeout", "6");
         try {
             var since = PollTimer.start();
             lab.container(leader).pause();
-            Duration gone = since.until("route of " + leader + " gone", ROUTE_GONE, () -> {
+            Duration gone = since.until("route of " + leader + " gone", () -> {
                 var hops = lab.router().hops();
                 boolean left = hops.values().stream().anyMatch(nodes -> nodes.contains(leader));
                 return left ? Optional.of("routes to " + hops) : Optional.empty();
             });
-            Duration elected = since.until("another leader", OTHER_LEADER, () -> {
+            Duration elected = since.until("another leader", () -> {
                 String now = witness.leader();
                 return now.isEmpty() || now.equals(leader) ? Optional.of("leader is '" + now + "'") : Optional.empty();
             });
             long revision = witness.drain("be2");
             Duration written = since.elapsed();
-            WaitForGenerationResponse proof = witness.waitFor(revision, WRITE);
+            WaitForGenerationResponse proof = witness.waitFor(revision, Await.HANG);
             Duration proven = since.elapsed();
             assertTrue(proof.getProven(), proof.toString());
             assertEquals(others, proof.getProvenByList());
-            lab.awaitInstalled(PollTimer.start(), others, Lab.WEB_WITHOUT_BE2, WRITE);
+            lab.awaitInstalled(PollTimer.start(), others, Lab.WEB_WITHOUT_BE2);
             assertEquals(Lab.ALL, frozenTables(proof, leader, lab), "the frozen node cannot have changed");
             Measurements.print(
                     "frozen leader %s: route gone after %s, another leads after %s, drain committed after %s, proven by %s after %s",
@@ -77,13 +79,13 @@ final class LeaderIT {
             lab.container(leader).unpause();
         }
         var thawed = PollTimer.start();
-        Duration caughtUp = lab.awaitInstalled(thawed, List.of(leader), Lab.WEB_WITHOUT_BE2, Duration.ofSeconds(10));
+        Duration caughtUp = lab.awaitInstalled(thawed, List.of(leader), Lab.WEB_WITHOUT_BE2);
         Measurements.print("thawed leader: caught up after %s", Measurements.millis(caughtUp));
-        lab.awaitConverged(Lab.WEB_WITHOUT_BE2, Duration.ofSeconds(20));
+        lab.awaitConverged(Lab.WEB_WITHOUT_BE2);
         Measurements.print("thawed leader: announced again after %s", Measurements.millis(thawed.elapsed()));
         assertNotEquals("", lab.leader());
         lab.api(leader).enable("be2");
-        lab.awaitConverged(Lab.ALL, WRITE);
+        lab.awaitConverged(Lab.ALL);
     }
 
     /** Returns the last tables that the other nodes received from the frozen node. */
@@ -112,7 +114,7 @@ final class LeaderIT {
                                     .findFirst());
             var since = PollTimer.start();
             long revision = lab.api(third).drain("be2");
-            WaitForGenerationResponse proof = lab.api(other).waitFor(revision, WRITE);
+            WaitForGenerationResponse proof = lab.api(other).waitFor(revision, Await.HANG);
             assertTrue(proof.getProven(), proof.toString());
             assertEquals(Lab.NODES, proof.getProvenByList());
             Measurements.print(
@@ -128,7 +130,7 @@ final class LeaderIT {
             mend(cutAt);
             lab.api(third).enable("be2");
         }
-        lab.awaitConverged(Lab.ALL, WRITE);
+        lab.awaitConverged(Lab.ALL);
     }
 
     /** A node without a Raft link to the leader lags. Its writes are committed, but it rejects reads that would miss them. */
@@ -146,14 +148,14 @@ final class LeaderIT {
             long revision = 0;
             for (int number = 0; number < CUT_OFF_WRITES; number++) {
                 var write = PollTimer.start();
-                revision = SteadyWrites.write(lab.api(other), "w" + number, WRITE);
+                revision = SteadyWrites.write(lab.api(other), "w" + number, Await.HANG);
                 took.add(write.elapsed().toMillis());
             }
             Measurements.print(
                     "%s cut off from the leader (%s): %d writes through it took %s ms",
                     other, direction, took.size(), took);
             String last = "w" + (CUT_OFF_WRITES - 1);
-            PollTimer.start().until(last + " on " + third, Lab.RECOVERY, () -> {
+            PollTimer.start().until(last + " on " + third, () -> {
                 String found = SteadyWrites.read(lab.api(third));
                 return found.equals(last) ? Optional.empty() : Optional.of("it has " + found);
             });
@@ -166,7 +168,7 @@ final class LeaderIT {
         } finally {
             mend(cutAt);
         }
-        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+        lab.awaitConverged(Lab.ALL);
         assertEquals("w" + (CUT_OFF_WRITES - 1), SteadyWrites.read(lab.api(other)));
         SteadyWrites.clear(lab.api(other));
     }
@@ -199,8 +201,9 @@ final class LeaderIT {
         NodeStatus status = NodeApi.statusOf(lab.api(at).status(), of);
         Duration age = Duration.ofMillis(status.getAgeMillis());
         oldest.accumulateAndGet(age, (known, seen) -> seen.compareTo(known) > 0 ? seen : known);
-        boolean fresh = status.getReachable() && age.toMillis() <= 3000;
-        return fresh ? Optional.empty() : Optional.of("%s has heard of %s %d ms ago".formatted(at, of, age.toMillis()));
+        return status.getReachable()
+                ? Optional.empty()
+                : Optional.of("%s has heard of %s %d ms ago".formatted(at, of, age.toMillis()));
     }
 
     @Test

@@ -76,7 +76,7 @@ final class MaintenanceIT {
         Measurements.print("all machines restarted: %d connections broke, %s", broken.size(), seen);
         assertEquals(new TreeMap<>(), broken, "broken connections");
         assertEquals(0, seen.lost() + seen.retransmits(), seen.toString());
-        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+        lab.awaitConverged(Lab.ALL);
     }
 
     private static void restart(Lab lab, String node) {

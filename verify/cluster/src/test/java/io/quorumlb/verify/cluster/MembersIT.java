@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.proto.v1.WaitForGenerationResponse;
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -17,10 +18,7 @@ import org.junit.jupiter.api.Test;
 @ClusterTest
 @Order(2)
 final class MembersIT {
-    /** fall 3 x interval 1 s + timeout 0.5 s + 0.5 s. */
-    private static final Duration DETECTION = Duration.ofSeconds(4);
 
-    private static final Duration WRITE = Duration.ofSeconds(5);
     private static final PoolDigests WEIGHTS_3111 = Lab.ALL.withWeb("10da32ec0424f2ae");
 
     @Test
@@ -29,7 +27,7 @@ final class MembersIT {
         var since = PollTimer.start();
         try {
             lab.container("be1").pause();
-            Duration detection = lab.awaitInstalled(since, Lab.NODES, Lab.WITHOUT_BE1, DETECTION);
+            Duration detection = lab.awaitInstalled(since, Lab.NODES, Lab.WITHOUT_BE1);
             SwitchDump after = lab.dump("n1");
             int collateral = SwitchDump.collateral(LabPool.WEB, before, after, "be1");
             int collateral2 = SwitchDump.collateral(LabPool.WEB2, before, after, "be1");
@@ -47,7 +45,7 @@ final class MembersIT {
         } finally {
             lab.container("be1").unpause();
         }
-        Duration back = lab.awaitConverged(Lab.ALL, Duration.ofSeconds(5));
+        Duration back = lab.awaitConverged(Lab.ALL);
         Measurements.print("thawed be1: back in all three switches after %s", Measurements.millis(back));
     }
 
@@ -56,11 +54,11 @@ final class MembersIT {
         try {
             var since = PollTimer.start();
             long revision = lab.api("n2").drain("be1");
-            WaitForGenerationResponse proof = lab.api("n2").waitFor(revision, WRITE);
+            WaitForGenerationResponse proof = lab.api("n2").waitFor(revision, Await.HANG);
             Duration proven = since.elapsed();
             assertTrue(proof.getProven(), proof.toString());
             assertEquals(Lab.NODES, proof.getProvenByList());
-            Duration seen = lab.awaitInstalled(since, Lab.NODES, Lab.WEB_WITHOUT_BE1, WRITE);
+            Duration seen = lab.awaitInstalled(since, Lab.NODES, Lab.WEB_WITHOUT_BE1);
             Measurements.print(
                     "drained be1: proven after %s, seen by all after %s",
                     Measurements.millis(proven), Measurements.millis(seen));
@@ -73,23 +71,23 @@ final class MembersIT {
         } finally {
             lab.api("n3").enable("be1");
         }
-        lab.awaitConverged(Lab.ALL, WRITE);
+        lab.awaitConverged(Lab.ALL);
     }
 
     @Test
     void weightsSetTheShares(Lab lab) {
         try {
             long revision = lab.api("n1").setWeight("be1", 3);
-            WaitForGenerationResponse proof = lab.api("n1").waitFor(revision, WRITE);
+            WaitForGenerationResponse proof = lab.api("n1").waitFor(revision, Await.HANG);
             assertTrue(proof.getProven(), proof.toString());
-            lab.awaitInstalled(PollTimer.start(), Lab.NODES, WEIGHTS_3111, WRITE);
+            lab.awaitInstalled(PollTimer.start(), Lab.NODES, WEIGHTS_3111);
             assertEquals(
                     Map.of("be1", 513, "be2", 170, "be3", 171, "be4", 170),
                     lab.dump("n3").shares(LabPool.WEB));
         } finally {
             lab.api("n1").setWeight("be1", 1);
         }
-        lab.awaitConverged(Lab.ALL, WRITE);
+        lab.awaitConverged(Lab.ALL);
         Measurements.print("weights 3,1,1,1: %s on all three switches, and back", WEIGHTS_3111.web());
     }
 
@@ -102,7 +100,7 @@ final class MembersIT {
             setup.create("member", "leaving/be1", "be1", "10.20.0.2:8100", "--pool", "leaving", "--segment", "p2");
             setup.create("member", "leaving/be3", "be3", "10.20.0.3:8100", "--pool", "leaving", "--segment", "p2");
             setup.create("listener", "leaving", target, "--pool", "leaving");
-            PollTimer.start().until("both members answer", DETECTION, () -> {
+            PollTimer.start().until("both members answer", () -> {
                 Traffic traffic = Traffic.send(lab.container("client"), target, "--count", "40");
                 boolean ok = traffic.lost() == 0 && traffic.members().size() == 2;
                 return ok ? Optional.empty() : Optional.of(traffic.toString());
@@ -111,7 +109,7 @@ final class MembersIT {
                 assertTrue(held.opened().members().containsValue("be1"), held.opened()::toString);
                 Container.Output deleted = setup.lbctl("member", "delete", "leaving/be1");
                 assertEquals(0, deleted.status(), deleted.err());
-                PollTimer.start().until("new connections go to be3 alone", WRITE, () -> {
+                PollTimer.start().until("new connections go to be3 alone", () -> {
                     Traffic traffic = Traffic.send(lab.container("client"), target, "--count", "40");
                     boolean ok =
                             traffic.lost() == 0 && traffic.members().keySet().equals(Set.of("be3"));

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.proto.v1.ClusterNode;
 import io.quorumlb.proto.v1.VotingRole;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
 @ClusterTest
 @Order(5)
 final class MembershipIT {
-    private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String ADDRESS = "172.30.0.13";
 
     private static String lbctl(Lab lab, String... arguments) {
@@ -35,7 +33,6 @@ final class MembershipIT {
         PollTimer.start()
                 .until(
                         node + " votes",
-                        LIMIT,
                         () -> nodes(lab).stream()
                                         .anyMatch(one -> one.getId().equals(node)
                                                 && one.getRole() == VotingRole.VOTING_ROLE_VOTER)
@@ -48,7 +45,6 @@ final class MembershipIT {
         PollTimer.start()
                 .until(
                         "the cluster knows its nodes",
-                        LIMIT,
                         () -> nodes(lab).stream()
                                         .noneMatch(node -> node.getDisk().isEmpty())
                                 ? Optional.empty()
@@ -60,7 +56,7 @@ final class MembershipIT {
         awaitLog(lab, "lbctl node add n3 --address " + ADDRESS);
         lbctl(lab, "node", "add", "n3", "--address", ADDRESS);
         awaitVote(lab, "n3");
-        lab.awaitConverged(Lab.ALL, LIMIT);
+        lab.awaitConverged(Lab.ALL);
         Traffic seen = traffic.join();
         assertEquals(0, seen.lost(), seen.toString());
     }
@@ -85,14 +81,13 @@ final class MembershipIT {
                 .contains("not ready: waiting to be admitted to cluster"));
         lbctl(lab, "node", "replace", "n3");
         awaitVote(lab, "n3");
-        lab.awaitConverged(Lab.ALL, LIMIT);
+        lab.awaitConverged(Lab.ALL);
     }
 
     private static void awaitLog(Lab lab, String words) {
         PollTimer.start()
                 .until(
                         "the expected line in the log of n3",
-                        LIMIT,
                         () -> lab.container("n3").log().contains(words)
                                 ? Optional.empty()
                                 : Optional.of("nothing yet"));

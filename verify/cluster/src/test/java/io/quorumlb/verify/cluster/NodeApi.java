@@ -30,6 +30,7 @@ import io.quorumlb.proto.v1.SetPoolGuardsRequest;
 import io.quorumlb.proto.v1.UpdatePoolRequest;
 import io.quorumlb.proto.v1.WaitForGenerationRequest;
 import io.quorumlb.proto.v1.WaitForGenerationResponse;
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,8 +43,9 @@ final class NodeApi implements AutoCloseable {
     private static final String POOL = LabPool.WEB.poolName();
     private static final int WEIGHT = 1;
     private static final int API_PORT = 7400;
-    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(8);
+    private static final Duration NEXT_NODE_AFTER = Duration.ofSeconds(1);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration WRITE_TIMEOUT = Await.HANG;
 
     private final String node;
     private final String address;
@@ -99,9 +101,12 @@ final class NodeApi implements AutoCloseable {
 
     /** Returns the committed slot function, from the first node that responds. */
     static SlotFunction slotFunction() {
-        for (String node : List.of("n1", "n2", "n3")) {
-            try (var api = new NodeApi(node)) {
-                return api.status().getSlotFunction() == io.quorumlb.proto.v1.SlotFunction.SLOT_FUNCTION_DP_HASH
+        for (int attempt = 0; attempt < 30; attempt++) {
+            try (var api = new NodeApi("n" + (1 + attempt % 3))) {
+                return api.service(NEXT_NODE_AFTER.multipliedBy(1 + attempt / 3))
+                                        .getClusterStatus(GetClusterStatusRequest.getDefaultInstance())
+                                        .getSlotFunction()
+                                == io.quorumlb.proto.v1.SlotFunction.SLOT_FUNCTION_DP_HASH
                         ? SlotFunction.DP_HASH
                         : SlotFunction.MULTIPATH;
             } catch (StatusRuntimeException _) {
@@ -251,7 +256,7 @@ final class NodeApi implements AutoCloseable {
 
     /** Waits, up to the timeout, until a generation of pool web that includes the revision is verified. */
     WaitForGenerationResponse waitFor(long revision, Duration timeout) {
-        return service(timeout.plusSeconds(2))
+        return service(timeout.plus(Await.HANG))
                 .waitForGeneration(WaitForGenerationRequest.newBuilder()
                         .setPool(POOL)
                         .setRevision(revision)

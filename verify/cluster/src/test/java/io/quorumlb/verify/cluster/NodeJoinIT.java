@@ -75,8 +75,8 @@ final class NodeJoinIT {
             var since = PollTimer.start();
             String joined = lab.container("n4").shell(printed.group(1) + NETWORK);
             assertTrue(joined.contains("node n4 joins cluster quorumlb-site"), joined);
-            since.until("n4 votes", LIMIT, () -> missing(lab));
-            since.until("routes over four nodes", LIMIT, () -> hops(lab, 4));
+            since.until("n4 votes", () -> missing(lab));
+            since.until("routes over four nodes", () -> hops(lab, 4));
             Measurements.print(
                     "a new machine votes and serves %s after 'lbnode join'", Measurements.millis(since.elapsed()));
 
@@ -86,11 +86,10 @@ final class NodeJoinIT {
             assertEquals(0, alone.lost(), alone.toString());
 
             assertEquals("node n4 removed\n", operator.run("lbctl", "--timeout", "60s", "node", "remove", "n4"));
-            PollTimer.start().until("routes over three nodes", LIMIT, () -> hops(lab, 3));
+            PollTimer.start().until("routes over three nodes", () -> hops(lab, 3));
             PollTimer.start()
                     .until(
                             "n4 waits to be added again",
-                            LIMIT,
                             () -> lab.container("n4").log().contains("run 'lbctl node add n4 --address 172.30.0.14'")
                                     ? Optional.empty()
                                     : Optional.of("its log does not say so"));

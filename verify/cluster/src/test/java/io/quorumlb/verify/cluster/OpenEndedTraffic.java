@@ -24,8 +24,6 @@ final class OpenEndedTraffic {
                         Integer.toString(rate),
                         "--seconds",
                         Long.toString(TIME_MAX.toSeconds()),
-                        "--timeout",
-                        "10",
                         "--until",
                         over),
                 command -> Thread.ofVirtual().name("traffic").start(command));

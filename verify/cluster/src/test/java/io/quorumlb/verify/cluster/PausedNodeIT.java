@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -28,9 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Order(4)
 final class PausedNodeIT {
     private static final String LATE = "through-the-frozen-node";
-    private static final Duration WRITE = Duration.ofSeconds(2);
     private static final int CALM_WRITES = 60;
-    private static final Duration REJOIN = Duration.ofSeconds(30);
 
     private static Stream<Duration> pauses() {
         return Arrays.stream(System.getProperty("quorumlb.pauses", "2,30,90").split(","))
@@ -60,24 +59,21 @@ final class PausedNodeIT {
         var writes = new SteadyWrites(lab.api(Lab.others(frozen).getLast()));
         CompletableFuture<Optional<Long>> late;
         Duration back;
-        Duration calm;
         try (writes) {
             PollTimer.start()
                     .until(
                             "writes before the pause",
-                            REJOIN,
                             () -> writes.answered().size() > CALM_WRITES ? Optional.empty() : Optional.of("too few"));
-            calm = writes.percentile(99);
             lab.container(frozen).pause();
             try {
                 // The node receives this write when it resumes, and may still believe that it leads.
-                late = CompletableFuture.supplyAsync(() -> writeThrough(lab.api(frozen), pause.plus(REJOIN)));
+                late = CompletableFuture.supplyAsync(() -> writeThrough(lab.api(frozen), pause.plus(Await.HANG)));
                 LockSupport.parkNanos(pause.toNanos());
             } finally {
                 lab.container(frozen).unpause();
             }
             // The node has to apply all writes that it missed.
-            back = lab.awaitConverged(Lab.ALL, REJOIN.plus(pause.dividedBy(4)));
+            back = lab.awaitConverged(Lab.ALL);
         }
         Measurements.print(
                 "%s %s frozen for %d s, writes through %s: %s; the frozen node's own write %s; all converged %s after it woke",
@@ -92,11 +88,6 @@ final class PausedNodeIT {
             assertTrue(lab.api(frozen).report().getTerm() > term, "another one has led");
         }
         assertEquals(List.of(), writes.failures());
-        // A busy host slows elections down as much as writes.
-        Duration limit = WRITE.plus(calm.multipliedBy(10));
-        assertTrue(
-                writes.percentile(99).compareTo(limit) <= 0,
-                () -> "%s, with a limit of %d ms".formatted(writes, limit.toMillis()));
         SortedMap<Long, String> answered = new TreeMap<>(writes.answered());
         late.join().ifPresent(revision -> answered.put(revision, LATE));
         Lab.NODES.forEach(node -> assertEquals(

@@ -29,7 +29,6 @@ final class ProtocolsIT {
     private static final int REQUESTS = 200;
     private static final String PORTS = FIRST_PORT + "-" + (FIRST_PORT + REQUESTS - 1);
     private static final int DNS = 53;
-    private static final Duration SOON = Duration.ofSeconds(15);
     /** The default weight of a member. */
     private static final int WEIGHT = 100;
 
@@ -66,7 +65,7 @@ final class ProtocolsIT {
             }
             assertEquals(0, once(lab, pool.target(8093)).answered(), "port 8093 lies outside");
         }
-        PollTimer.start().until("the range is closed", SOON, () -> {
+        PollTimer.start().until("the range is closed", () -> {
             int answered = once(lab, pool.target(8090)).answered();
             return answered == 0 ? Optional.empty() : Optional.of(answered + " answered");
         });
@@ -94,7 +93,7 @@ final class ProtocolsIT {
                     assertEquals(REQUESTS, traffic.members().getOrDefault("be1", 0), kind + ": " + traffic);
                 }
                 // A busy node may time out instead of rejecting, so retry.
-                PollTimer.start().until("a second listener is refused", SOON, () -> {
+                PollTimer.start().until("a second listener is refused", () -> {
                     Container.Output second =
                             setup.lbctl("listener", "create", "second", target(vip, 80), "--pool", "wide");
                     boolean refused = second.status() == 1
@@ -106,7 +105,7 @@ final class ProtocolsIT {
         } finally {
             lab.container("be1").exec("ip", "address", "del", address, "dev", "eth0");
         }
-        lab.awaitConverged(Lab.ALL, SOON);
+        lab.awaitConverged(Lab.ALL);
     }
 
     @Tag("long")
@@ -159,7 +158,7 @@ final class ProtocolsIT {
         } finally {
             lab.container("be1").exec("rm", "-f", "/run/deaf");
         }
-        lab.awaitConverged(Lab.ALL, SOON);
+        lab.awaitConverged(Lab.ALL);
     }
 
     @Tag("long")
@@ -186,7 +185,7 @@ final class ProtocolsIT {
         } finally {
             lab.container("be1").exec("rm", "-f", "/run/deaf");
         }
-        lab.awaitConverged(Lab.ALL, SOON);
+        lab.awaitConverged(Lab.ALL);
     }
 
     private static SortedMap<Integer, String> predicted(LabPool pool, int protocol, int port) {
@@ -213,14 +212,14 @@ final class ProtocolsIT {
 
     /** Waits until a new listener works on all nodes, with enough requests to be likely to reach each one. */
     private static void awaitAnswer(Lab lab, String target) {
-        PollTimer.start().until(target + " answers", SOON, () -> {
+        PollTimer.start().until(target + " answers", () -> {
             Traffic traffic = Traffic.send(lab.container("client"), target, "--count", "30", "--timeout", "1");
             return traffic.lost() == 0 ? Optional.empty() : Optional.of(traffic.toString());
         });
     }
 
     private static Duration awaitMember(Lab lab, String name, String what, Predicate<MemberStatus> right) {
-        return PollTimer.start().until(name + " " + what, SOON, () -> {
+        return PollTimer.start().until(name + " " + what, () -> {
             List<MemberStatus> found = lab.api("n1").members().stream()
                     .filter(status -> status.getMember().getPool().equals("dns"))
                     .filter(status -> status.getMember().getName().equals(name))

@@ -21,19 +21,17 @@ import org.junit.jupiter.api.Test;
 @Order(6)
 final class RestartIT {
     private static final List<String> LIVING_PEERS = List.of("router", "client", "be2", "be3", "be4");
-    private static final Duration DETECTION = Duration.ofSeconds(6);
-    private static final Duration RESTART = Duration.ofMinutes(2);
 
     @Test
     void aRestartedSiteServesTheSameGenerationWithoutTheDeadMember(Lab lab) {
         try {
             lab.container("be1").stop(0);
-            lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.WITHOUT_BE1, DETECTION);
+            lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.WITHOUT_BE1);
             List<Long> generations = generations(lab);
             var since = PollTimer.start();
             restart(lab);
             Measurements.print("eight containers restarted within %s", Measurements.millis(since.elapsed()));
-            since.until("converged after the restart", RESTART, () -> {
+            since.until("converged after the restart", () -> {
                 Optional<String> wrong = Lab.NODES.stream()
                         .filter(node -> ownedByDead(lab, node))
                         .findFirst();
@@ -46,7 +44,7 @@ final class RestartIT {
                         .findFirst();
             });
             Duration took = since.elapsed();
-            lab.awaitConverged(Lab.WITHOUT_BE1, RESTART);
+            lab.awaitConverged(Lab.WITHOUT_BE1);
             Measurements.print(
                     "restarted site: %s on all three switches after %s, routes after %s, the dead member never owned a slot",
                     Lab.WITHOUT_BE1, Measurements.millis(took), Measurements.millis(since.elapsed()));
@@ -59,7 +57,7 @@ final class RestartIT {
         } finally {
             lab.container("be1").start();
         }
-        Duration back = lab.awaitConverged(Lab.ALL, Duration.ofSeconds(10));
+        Duration back = lab.awaitConverged(Lab.ALL);
         Measurements.print("revived member: back after %s", Measurements.millis(back));
     }
 

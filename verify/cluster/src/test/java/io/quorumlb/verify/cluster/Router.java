@@ -33,6 +33,15 @@ final class Router {
         return nodes;
     }
 
+    /** Returns the number of BFD sessions that are up. */
+    long bfdSessions() {
+        return container
+                .run("birdc", "-s", "/run/bird/bird.ctl", "show", "bfd", "sessions")
+                .lines()
+                .filter(line -> line.contains(" Up "))
+                .count();
+    }
+
     /** Routes all VIP traffic to one node, overriding the BGP routes. */
     void pin(String node) {
         for (LabPool pool : LabPool.values()) {

@@ -2,6 +2,7 @@ package io.quorumlb.verify.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,14 +79,14 @@ final class SequenceServices implements AutoCloseable {
     /** The same on another node. */
     void each(String node, String arguments) {
         services.forEach(service -> lab.container(node)
-                .withTimeout(Lab.RECOVERY)
+                .withTimeout(Await.HANG)
                 .shell("lbctl --timeout 60s " + arguments.replace("$S", service.name)));
     }
 
     /** Waits until new connections to both services reach exactly these members. */
     void awaitServedBy(Set<String> members) {
         for (Service service : services) {
-            PollTimer.start().until(service.name + " is served by " + members, Lab.RECOVERY, () -> {
+            PollTimer.start().until(service.name + " is served by " + members, () -> {
                 Traffic traffic =
                         Traffic.send(lab.container("client"), service.vip + ":80", "--count", "60", "--timeout", "2");
                 return traffic.lost() == 0 && traffic.members().keySet().equals(members)

@@ -4,6 +4,7 @@ import io.grpc.StatusRuntimeException;
 import io.quorumlb.proto.v1.ListPoolsRequest;
 import io.quorumlb.proto.v1.ObjectKind;
 import io.quorumlb.proto.v1.SetLabelsRequest;
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 /** Writes through one node twenty times a second until closed, without waiting for responses. */
 final class SteadyWrites implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofMillis(50);
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration LIMIT = Await.HANG;
     private static final String POOL = LabPool.WEB.poolName();
     private static final String LABEL = "steady-writes";
 

@@ -66,7 +66,7 @@ final class StormIT {
         Run run = storm(history("product"));
 
         assertFalse(run.output().contains("error: ") || run.output().contains("cannot restore"), run.output());
-        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+        lab.awaitConverged(Lab.ALL);
         assertEquals(before, configuration(lab));
         List<String> served = Files.readAllLines(history("product")).stream()
                 .filter(line -> line.contains("\"outcome\":\"OK\""))
@@ -103,6 +103,6 @@ final class StormIT {
         for (String node : Lab.NODES) {
             lab.container(node).shell("/opt/site/controller stop; /opt/site/controller start");
         }
-        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+        lab.awaitConverged(Lab.ALL);
     }
 }

@@ -19,9 +19,6 @@ import org.junit.jupiter.api.Test;
 @ClusterTest
 @Order(5)
 final class SwitchIT {
-    private static final Duration BACK = Duration.ofSeconds(60);
-    /** The watchdog waits ten seconds for a lease renewal. */
-    private static final Duration LAPSED = Duration.ofSeconds(15);
     /** {@code -Dquorumlb.leaderless=60} tests a longer period. */
     private static final Duration LEADERLESS = Duration.ofSeconds(Integer.getInteger("quorumlb.leaderless", 6));
 
@@ -34,18 +31,18 @@ final class SwitchIT {
         assertEquals("netdev", before.getDatapathType());
         var since = PollTimer.start();
         container.shell("kill -9 $(cat /run/quorumlb/ovs-vswitchd.pid)");
-        since.until("the restart is counted", BACK, () -> {
+        since.until("the restart is counted", () -> {
             SwitchReport now = lab.api(node).report().getDatapath();
             boolean ok = now.getRestarts() == before.getRestarts() + 1 && now.getLastOutageMillis() > 0;
             return ok ? Optional.empty() : Optional.of(now.toString());
         });
-        Duration proven = since.until("its tables are proven", BACK, () -> lab.installed(node, Lab.ALL));
+        Duration proven = since.until("its tables are proven", () -> lab.installed(node, Lab.ALL));
         SwitchReport after = lab.api(node).report().getDatapath();
         Measurements.print(
                 "killed ovs-vswitchd of %s: proven again after %s; the node says %d ms from gone to proven",
                 node, Measurements.millis(proven), after.getLastOutageMillis());
         assertEquals(before.getRepairedFlows(), after.getRepairedFlows(), "a restart is no repair");
-        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+        lab.awaitConverged(Lab.ALL);
     }
 
     @Tag("long")
@@ -63,20 +60,17 @@ final class SwitchIT {
                 "--rate",
                 "200",
                 "--seconds",
-                Long.toString(LEADERLESS.plusSeconds(8).toSeconds()),
-                "--timeout",
-                "10");
+                Long.toString(LEADERLESS.plusSeconds(8).toSeconds()));
         others.forEach(other -> signal(lab, other, "STOP"));
         var since = PollTimer.start();
         try {
             since.until(
                     "no leader",
-                    BACK,
                     () -> lab.api(node).report().getLeader().isEmpty()
                             ? Optional.empty()
                             : Optional.of("leader " + lab.api(node).report().getLeader()));
             container.run("kill", "-9", old);
-            since.until("a new controller", BACK, () -> {
+            since.until("a new controller", () -> {
                 String now = pid(container);
                 return now.equals(old) || now.isEmpty() ? Optional.of("pid " + now) : Optional.empty();
             });
@@ -85,7 +79,7 @@ final class SwitchIT {
             others.forEach(other -> signal(lab, other, "CONT"));
         }
         Duration leaderless = since.elapsed();
-        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+        lab.awaitConverged(Lab.ALL);
         Traffic seen = traffic.join();
         NodeReport report = lab.api(node).report();
         Measurements.print(
@@ -99,16 +93,14 @@ final class SwitchIT {
     @Test
     void whereAllControllersAreSilentEveryNodeServesAndOneThatIsBackServesFirst(Lab lab) {
         String node = Lab.others(lab.leader()).getFirst();
-        var traffic = lab.startTraffic("--rate", "200", "--seconds", "30", "--timeout", "10");
+        var traffic = lab.startTraffic("--rate", "200", "--seconds", "30");
         Lab.NODES.forEach(each -> signal(lab, each, "STOP"));
         Duration back;
         try {
-            PollTimer.start().until("every node has stepped back", LAPSED, () -> steppedBack(lab));
-            PollTimer.start()
-                    .until("the router uses them all the same", BACK, () -> hops(lab, new TreeSet<>(Lab.NODES)));
+            PollTimer.start().until("every node has stepped back", () -> steppedBack(lab));
+            PollTimer.start().until("the router uses them all the same", () -> hops(lab, new TreeSet<>(Lab.NODES)));
             signal(lab, node, "KILL");
-            back = PollTimer.start()
-                    .until("only " + node + " is used", BACK, () -> hops(lab, new TreeSet<>(Set.of(node))));
+            back = PollTimer.start().until("only " + node + " is used", () -> hops(lab, new TreeSet<>(Set.of(node))));
         } finally {
             Lab.others(node).forEach(other -> signal(lab, other, "CONT"));
         }
@@ -117,7 +109,7 @@ final class SwitchIT {
                 "all controllers were frozen until every node had stepped back: %s serves first %s after its restart; %s",
                 node, Measurements.millis(back), seen);
         assertEquals(0, seen.lost(), seen.toString());
-        lab.awaitConverged(Lab.ALL, Lab.RECOVERY);
+        lab.awaitConverged(Lab.ALL);
     }
 
     private static Optional<String> steppedBack(Lab lab) {

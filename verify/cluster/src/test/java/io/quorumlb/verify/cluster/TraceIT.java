@@ -9,6 +9,7 @@ import io.quorumlb.proto.v1.SlotSource;
 import io.quorumlb.proto.v1.TracePacketRequest;
 import io.quorumlb.proto.v1.TracePacketResponse;
 import io.quorumlb.proto.v1.TracedPacket;
+import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,8 +32,7 @@ final class TraceIT {
     /** Packets per test case. */
     private static final int PACKETS = 15;
 
-    private static final Duration ANSWER = Duration.ofSeconds(5);
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration ANSWER = Await.HANG;
     private static final String PLANTED = "n1";
 
     private static TracePacketResponse trace(Lab lab, String asked, LabPool pool, int protocol, int from, int to) {
@@ -101,7 +101,7 @@ final class TraceIT {
                         done) > /dev/null 2>&1 &
                         """.formatted(wrong));
         try {
-            PollTimer.start().until("the disagreement is said", SOON, () -> {
+            PollTimer.start().until("the disagreement is said", () -> {
                 TracePacketResponse response =
                         trace(lab, "n2", LabPool.WEB, SlotPrediction.TCP, from, LabPool.VIP_PORT);
                 boolean ok = response.getDisagreementsList().stream()
@@ -111,7 +111,7 @@ final class TraceIT {
                         && response.getTraces(0).getMember().equals(LabPool.WEB.memberName(other));
                 return ok ? Optional.empty() : Optional.of(response.toString());
             });
-            PollTimer.start().until("lbctl says so", SOON.plusSeconds(10), () -> {
+            PollTimer.start().until("lbctl says so", () -> {
                 Container.Output output = lbctl(lab, from);
                 boolean ok =
                         output.status() == 1 && output.out().contains("DISAGREE " + PLANTED + ": the switch gives");
@@ -120,7 +120,7 @@ final class TraceIT {
         } finally {
             lab.container(PLANTED).shell("rm -f /tmp/planting");
         }
-        PollTimer.start().until("they agree again", SOON, () -> {
+        PollTimer.start().until("they agree again", () -> {
             TracePacketResponse response = trace(lab, "n2", LabPool.WEB, SlotPrediction.TCP, from, LabPool.VIP_PORT);
             boolean ok =
                     response.getDisagreementsCount() == 0 && members(response).equals(members(before));
@@ -143,7 +143,7 @@ final class TraceIT {
             assertTrue(output.out().contains("node n3 could not query its switch: "), output.out());
         } finally {
             lab.container("n3").unpause();
-            lab.awaitConverged(Lab.ALL, SOON);
+            lab.awaitConverged(Lab.ALL);
         }
     }
 }

@@ -44,6 +44,9 @@ record Traffic(
      */
     record Connection(double startedAt, boolean lost, double millis, int retransmits) {}
 
+    /** Only ends a hang. A caller that expects losses overrides it with a shorter one. */
+    private static final String TIMEOUT_SECONDS = "60";
+
     private static final double NANOS_PER_SECOND = 1e9;
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -55,6 +58,7 @@ record Traffic(
     /** Opens connections to an address:port, or sends datagrams there. */
     static Traffic send(Container client, String target, String... arguments) {
         List<String> command = new ArrayList<>(List.of("/opt/site/connect", "--json", "--target", target));
+        command.addAll(List.of("--timeout", TIMEOUT_SECONDS));
         command.addAll(List.of(arguments));
         Container.Output output = client.exec(command.toArray(String[]::new));
         if (output.status() != 0 && output.status() != 1) {
@@ -91,37 +95,11 @@ record Traffic(
                 each);
     }
 
-    /** Returns the connections that began at the time or later, seconds since 1970. */
-    List<Connection> connectionsFrom(double time) {
-        return each.stream()
-                .filter(connection -> connection.startedAt() >= time)
-                .toList();
-    }
-
     private static SortedMap<String, Integer> counts(JsonNode object) {
         SortedMap<String, Integer> counts = new TreeMap<>();
         object.properties()
                 .forEach(entry -> counts.put(entry.getKey(), entry.getValue().asInt()));
         return counts;
-    }
-
-    /**
-     * Returns the longest run of connections with retransmissions whose start times are less than {@code pause} apart. A forwarding
-     * gap affects every connection that starts during it, whereas a busy host delays only those in flight at one moment.
-     */
-    Duration sentAgainFor(Duration pause) {
-        double longest = 0;
-        double first = Double.NaN;
-        double last = Double.NaN;
-        for (double time : sentAgain().sorted().toArray()) {
-            // Also true of the first.
-            if (!(time - last < pause.toNanos() / NANOS_PER_SECOND)) {
-                first = time;
-            }
-            last = time;
-            longest = Math.max(longest, last - first);
-        }
-        return Duration.ofNanos((long) (longest * NANOS_PER_SECOND));
     }
 
     private DoubleStream sentAgain() {

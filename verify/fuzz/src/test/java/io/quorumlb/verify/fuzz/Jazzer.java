@@ -185,7 +185,7 @@ record Jazzer(Path runs, int seconds) {
         for (Path file : FuzzTarget.files(corpus)) {
             byte[] input = Files.readAllBytes(file);
             try {
-                var _ = JazzerEntry.select(cases, input).run(JazzerEntry.payload(input), 1);
+                var _ = JazzerEntry.select(cases, input).fuzz(JazzerEntry.payload(input), 1);
             } catch (Exception | AssertionError | StackOverflowError finding) {
                 errors.add(excerpt(finding.toString()));
                 findings.add(save(target, cases, input));

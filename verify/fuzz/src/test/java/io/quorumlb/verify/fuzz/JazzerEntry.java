@@ -21,7 +21,7 @@ public final class JazzerEntry {
     }
 
     public static void fuzzerTestOneInput(byte[] input) throws Exception {
-        if (select(CASES, input).run(payload(input), TOLERANCE)) {
+        if (select(CASES, input).fuzz(payload(input), TOLERANCE)) {
             accepted++;
         }
     }

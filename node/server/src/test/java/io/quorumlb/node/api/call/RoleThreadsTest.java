@@ -8,6 +8,7 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.Role;
+import io.quorumlb.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -40,7 +41,7 @@ class RoleThreadsTest {
         begun.await();
         assertEquals("served", threads.compute(ADMIN, () -> "served"));
         over.complete("late");
-        assertEquals("late", answer.get(20, TimeUnit.SECONDS));
+        assertEquals("late", answer.get(Await.HANG.toSeconds(), TimeUnit.SECONDS));
         viewer.join();
     }
 
