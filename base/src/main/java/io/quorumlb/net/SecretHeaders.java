@@ -11,6 +11,9 @@ public final class SecretHeaders {
      */
     public static final String MASK = "<hidden> ";
 
+    /** Stored in place of a secret that a backup lacks. No request can store it, because it is read as a mask. */
+    public static final String OMITTED = MASK.strip();
+
     private static final List<String> PUBLIC = List.of(
             "accept",
             "accept-charset",

@@ -8,7 +8,9 @@ import com.google.protobuf.ByteString;
 import io.quorumlb.backup.BackupFile;
 import io.quorumlb.backup.Passphrase;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.proto.v1.BackupRequest;
 import io.quorumlb.proto.v1.BackupResponse;
+import io.quorumlb.proto.v1.BackupSecrets;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.HealthMonitor;
@@ -25,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -128,6 +131,27 @@ class BackupCommandsTest {
     }
 
     @Test
+    void keepsTheMasksOfANodeThatOmitsSecrets() throws IOException {
+        ClusterSnapshot.Builder masked = STATE.toBuilder().clearRevisions();
+        masked.getPoolsBuilder(0).getMonitorBuilder().putHeaders("Authorization", "<hidden>");
+        var _ = node.answers(
+                "Backup",
+                response().toBuilder()
+                        .setPart(compressed(masked.build()))
+                        .setDigest(BackupFile.digest(masked.build().toByteArray()))
+                        .addOmittedSecrets("webhook ops")
+                        .build());
+        Path file = directory.resolve("shop.backup");
+        CommandResult.at(node, "backup " + file).endsWith(ExitCode.SUCCESS).says("possible secrets were omitted");
+        BackupFile written = BackupFile.read(Files.readAllBytes(file), Optional.empty());
+        assertEquals(masked.build(), ClusterSnapshot.parseFrom(written.state()));
+        assertEquals(
+                BackupSecrets.BACKUP_SECRETS_OMIT,
+                ((BackupRequest) node.requests().getFirst()).getSecrets());
+        assertEquals(List.of("webhook ops"), written.header().leftOut());
+    }
+
+    @Test
     void keepsAllOfItEncrypted() throws IOException {
         answers(STATE, "");
         Path file = directory.resolve("shop.backup");
@@ -138,6 +162,9 @@ class BackupCommandsTest {
                 .endsWith(ExitCode.FAILURE)
                 .says("is encrypted: pass the passphrase");
         BackupFile written = BackupFile.read(Files.readAllBytes(file), Optional.of(new Passphrase("correct horse")));
+        assertEquals(
+                BackupSecrets.BACKUP_SECRETS_INCLUDE,
+                ((BackupRequest) node.requests().getFirst()).getSecrets());
         assertEquals(STATE, ClusterSnapshot.parseFrom(written.state()));
     }
 

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.webhook.WebhookEventType;
 import io.quorumlb.consensus.webhook.WebhookQueue;
 import io.quorumlb.consensus.webhook.Webhooks;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Applies the commands for webhooks. None changes the configuration revision. */
@@ -15,6 +16,9 @@ final class WebhookCommands {
     /** As a first state these are not sent, or the first webhook would receive an event for every service and node. */
     private static final List<WebhookEventType> NORMAL =
             List.of(WebhookEventType.SERVICE_SERVING, WebhookEventType.SERVICE_IDLE, WebhookEventType.NODE_SERVING);
+
+    /** The first feature level at which a new webhook replaces one that was restored without its secrets. */
+    private static final int REPLACES_OMITTED_SINCE = 3;
 
     private WebhookCommands() {}
 
@@ -40,7 +44,12 @@ final class WebhookCommands {
     }
 
     private static ApplyResult create(ClusterState state, Webhook webhook, long stream) {
-        if (state.webhooks().find(webhook.name()).isPresent()) {
+        Optional<WebhookQueue> existing = state.webhooks().find(webhook.name());
+        if (existing.isPresent()) {
+            if (state.featureLevel() >= REPLACES_OMITTED_SINCE
+                    && existing.get().webhook().omittedSecret().isPresent()) {
+                return put(state, WebhookQueue.empty(webhook, stream));
+            }
             return ApplyResults.rejected(
                     state, Cause.ALREADY_EXISTS, "name", "webhook '%s' already exists".formatted(webhook.name()));
         }

@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.monitor;
 
 import io.quorumlb.net.PlainText;
+import io.quorumlb.net.SecretHeaders;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +39,7 @@ public record HttpHeaders(SortedMap<String, String> values) {
             }
         });
         int length = values.entrySet().stream()
-                .mapToInt(header -> header.getKey().length() + header.getValue().length())
+                .mapToInt(header -> header.getKey().length() + countedLength(header.getValue()))
                 .sum();
         if (values.size() > COUNT_MAX || length > LENGTH_MAX) {
             throw new IllegalArgumentException(
@@ -46,6 +47,11 @@ public record HttpHeaders(SortedMap<String, String> values) {
                             .formatted(values.size(), length, COUNT_MAX, LENGTH_MAX));
         }
         values = Collections.unmodifiableSortedMap(sorted);
+    }
+
+    /** A mask does not count, so that masking a short secret cannot exceed the limit. */
+    private static int countedLength(String value) {
+        return SecretHeaders.isMask(value) ? 0 : value.length();
     }
 
     private static void check(String name, String value) {

@@ -3,8 +3,10 @@ package io.quorumlb.consensus.monitor;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.PlainText;
+import io.quorumlb.net.SecretHeaders;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The type and parameters of a probe. */
 public sealed interface MonitorCheck {
@@ -18,6 +20,21 @@ public sealed interface MonitorCheck {
             case Tcp _, Udp _, Icmp _, Dns _, None _ -> Optional.empty();
         };
         return settings.map(ProbeTls::clientCertificate).orElse("");
+    }
+
+    /** Returns the reason why every probe fails, if the check was restored from a backup without its secrets. */
+    default Optional<String> omittedSecret() {
+        Stream<String> omitted = switch (this) {
+            case Http http ->
+                http.request().headers().values().entrySet().stream()
+                        .filter(header -> SecretHeaders.isMask(header.getValue()))
+                        .map(header -> "header " + header.getKey());
+            case Dialogue dialogue ->
+                dialogue.steps().stream().filter(ProbeStep::isOmitted).map(_ -> "a send step");
+            default -> Stream.empty();
+        };
+        return omitted.findFirst()
+                .map("%s was omitted from the backup: set the check again with 'lbctl monitor set'"::formatted);
     }
 
     /**
@@ -102,7 +119,10 @@ public sealed interface MonitorCheck {
         /** Validates the size, and that the member has to respond. */
         public Dialogue {
             steps = List.copyOf(steps);
-            int bytes = steps.stream().mapToInt(step -> step.bytes().length()).sum();
+            int bytes = steps.stream()
+                    .filter(step -> !step.isOmitted())
+                    .mapToInt(step -> step.bytes().length())
+                    .sum();
             if (steps.size() > STEPS_MAX || bytes > BYTES_MAX) {
                 throw new IllegalArgumentException(
                         "monitor has %d steps with %d bytes, at most %d steps with %d bytes are allowed"

@@ -90,6 +90,11 @@ public record ProbeStep(Action action, ProbeBytes bytes) {
         return text.toString();
     }
 
+    /** Returns true if the step stands for a secret that a backup lacked. */
+    public boolean isOmitted() {
+        return SecretSteps.isMask(text());
+    }
+
     /** Returns the form that {@link #parse} reads, including any secret. */
     public String text() {
         return action.prefix + escape(bytes.copy());

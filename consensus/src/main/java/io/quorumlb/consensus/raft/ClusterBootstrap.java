@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.consensus.wire.SnapshotSecrets;
 import io.quorumlb.consensus.wire.WebhookCodec;
 import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.proto.v1.ClusterSnapshot;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * The identity and initial membership of the cluster that a Raft log belongs to. A cluster restored from a backup or
@@ -95,8 +97,9 @@ public record ClusterBootstrap(String identity, SortedSet<NodeId> nodes) {
      * @param directory the Raft log directory; created if necessary
      * @throws IOException if writing fails or this version cannot read the state; the node then starts as before
      */
-    public static void restore(Path directory, BackupFile backup) throws IOException {
-        ClusterState _ = state(backup);
+    public static void restore(Path directory, BackupFile file) throws IOException {
+        // The identity covers the masks, so a version that does not add them cannot join with another state.
+        BackupFile backup = restorable(file);
         String identity =
                 "%d-%s".formatted(backup.header().entry(), backup.digest().substring(0, IDENTITY_DIGITS));
         new ClusterBootstrap(identity, new TreeSet<>())
@@ -228,13 +231,34 @@ public record ClusterBootstrap(String identity, SortedSet<NodeId> nodes) {
      * @throws IOException if this version cannot read it; the message is a predicate that follows the file name
      */
     public static ClusterState state(BackupFile backup) throws IOException {
+        return decode(backup, SnapshotCodec::fromWire);
+    }
+
+    /**
+     * Returns the backup as a restore loads it: with a mask in place of each secret that it lacks.
+     *
+     * @throws IOException as {@link #state} does
+     */
+    public static BackupFile restorable(BackupFile backup) throws IOException {
+        BackupFile masked = decode(
+                backup,
+                snapshot -> BackupFile.of(
+                        backup.header(),
+                        SnapshotSecrets.withRemovedMasked(
+                                        snapshot, backup.header().leftOut())
+                                .toByteArray()));
+        ClusterState _ = state(masked);
+        return masked;
+    }
+
+    private static <T> T decode(BackupFile backup, Function<ClusterSnapshot, T> decoder) throws IOException {
         if (backup.header().featureLevel() > FeatureLevel.known()) {
             throw new IOException(
                     "was written by a newer version: it needs feature level %d, but this version supports %d; use the version that wrote it, or a later one"
                             .formatted(backup.header().featureLevel(), FeatureLevel.known()));
         }
         try {
-            return SnapshotCodec.fromWire(ClusterSnapshot.parseFrom(backup.state()));
+            return decoder.apply(SnapshotSecrets.unpacked(ClusterSnapshot.parseFrom(backup.state())));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             throw new IOException(
                     "contains data that this version cannot read: %s; use the version that wrote it, or a later one"

@@ -37,4 +37,21 @@ public record Webhook(
     public boolean accepts(WebhookEventType type) {
         return events.contains(type.kind()) || events.contains(type.text());
     }
+
+    /** Returns the webhook as an unencrypted backup has it. */
+    public Webhook withoutSecrets() {
+        return withUrl(url.withoutSecrets()).withSecrets(List.of(WebhookSecret.OMITTED));
+    }
+
+    /** Returns the reason why every attempt fails, if the webhook was restored from a backup without its secrets. */
+    public Optional<String> omittedSecret() {
+        if (secrets.contains(WebhookSecret.OMITTED)) {
+            return Optional.of("the secret was omitted from the backup: run 'lbctl webhook set %s --secret-file FILE%s'"
+                    .formatted(name, url.isOmitted() ? " --url URL" : ""));
+        }
+        return url.isOmitted()
+                ? Optional.of(
+                        "the URL was omitted from the backup: run 'lbctl webhook set %s --url URL'".formatted(name))
+                : Optional.empty();
+    }
 }

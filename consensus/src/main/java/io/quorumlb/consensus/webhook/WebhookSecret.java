@@ -12,6 +12,9 @@ public record WebhookSecret(String text) {
     private static final int BYTES_MIN = 24;
     private static final int BYTES_MAX = 64;
 
+    /** Stands for the secrets that a backup lacked. It never signs a message. */
+    public static final WebhookSecret OMITTED = new WebhookSecret(PREFIX + "omitted+from+the+backup+00000000");
+
     /** Validates the format. The error does not quote the text. */
     public WebhookSecret {
         int bytes = decode(text).length;

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.webhook;
 
+import io.quorumlb.net.SecretHeaders;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,6 +17,11 @@ public record WebhookUrl(boolean tls, String credentials, String authority, Stri
     private static final int LENGTH_MAX = 2048;
     private static final int PORT_MAX = 65_535;
     private static final String MASK = "/***";
+    private static final String OMITTED_TARGET = "/" + SecretHeaders.OMITTED;
+
+    /** Stands for a URL of which a backup had no part. */
+    public static final WebhookUrl OMITTED = new WebhookUrl(false, "", "omitted.invalid", OMITTED_TARGET);
+
     private static final Pattern FORMAT = Pattern.compile("(?i)(https?)://(?:([!-~&&[^/?#@]]+)@)?"
             + "((?:[a-z0-9_][a-z0-9_.-]{0,252}|\\[[0-9a-f:.]{2,45}])(?::[0-9]{1,5})?)([/?][!-~&&[^#]]*)?");
     private static final Pattern BAD_ESCAPE = Pattern.compile("%(?![0-9a-fA-F]{2})");
@@ -68,6 +74,20 @@ public record WebhookUrl(boolean tls, String credentials, String authority, Stri
         return colon > authority.indexOf(']') ? colon : authority.length();
     }
 
+    /** Returns the URL without its secret parts, marked as omitted if it had any. */
+    public WebhookUrl withoutSecrets() {
+        return hasSecrets() ? new WebhookUrl(tls, "", authority, OMITTED_TARGET) : this;
+    }
+
+    /** Returns true if a backup lacked the secret parts. */
+    public boolean isOmitted() {
+        return target.equals(OMITTED_TARGET);
+    }
+
+    private boolean hasSecrets() {
+        return !credentials.isEmpty() || !target.equals("/");
+    }
+
     /** Returns the complete URL, for storage only. */
     public String reveal() {
         return scheme() + (credentials.isEmpty() ? "" : credentials + "@") + authority + target;
@@ -79,6 +99,6 @@ public record WebhookUrl(boolean tls, String credentials, String authority, Stri
 
     @Override
     public String toString() {
-        return scheme() + authority + (credentials.isEmpty() && target.equals("/") ? "" : MASK);
+        return scheme() + authority + (hasSecrets() ? MASK : "");
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.backup.BackupFile;
 import io.quorumlb.backup.Passphrase;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.consensus.wire.SnapshotSecrets;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import java.nio.file.Files;
 import java.util.List;
@@ -47,5 +48,16 @@ class ReleasedBackupTest {
         assertFalse(missing.isEmpty());
         assertTrue(missing.stream().allMatch(line -> line.contains("/headers[Authorization]")), missing::toString);
         assertFalse(backup.header().leftOut().isEmpty());
+    }
+
+    @ParameterizedTest
+    @MethodSource("formats")
+    void restoreMarksTheChecksThatLackASecret(ReleasedState released) throws Exception {
+        BackupFile backup = read(released, "plain.backup", Optional.empty());
+        assertEquals(
+                backup.header().leftOut(),
+                SnapshotSecrets.omitted(ClusterBootstrap.state(ClusterBootstrap.restorable(backup))).stream()
+                        .sorted()
+                        .toList());
     }
 }

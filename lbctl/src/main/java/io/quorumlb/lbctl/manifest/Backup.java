@@ -18,6 +18,7 @@ import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.BackupRequest;
 import io.quorumlb.proto.v1.BackupResponse;
+import io.quorumlb.proto.v1.BackupSecrets;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -99,15 +100,21 @@ public final class Backup implements SessionCommand {
             AtomicFiles.requireAbsent(path());
         }
         BackupResponse response = session.read(new PagedList<>(
-                (stub, token) -> stub.backup(
-                        BackupRequest.newBuilder().setPageToken(token).build()),
+                (stub, token) -> stub.backup(BackupRequest.newBuilder()
+                        .setSecrets(
+                                secret.isPresent()
+                                        ? BackupSecrets.BACKUP_SECRETS_INCLUDE
+                                        : BackupSecrets.BACKUP_SECRETS_OMIT)
+                        .setPageToken(token)
+                        .build()),
                 BackupResponse::getNextPageToken,
                 (before, next) -> next.toBuilder()
                         .setPart(before.getPart().concat(next.getPart()))
                         .build()));
         byte[] state = decompressed(response);
-        List<String> omitted = List.of();
-        if (secret.isEmpty()) {
+        List<String> omitted = response.getOmittedSecretsList();
+        if (secret.isEmpty() && omitted.isEmpty()) {
+            // An older node sends the secrets whatever the request asks for.
             var secrets = MonitorSecrets.of(snapshot(state));
             omitted = secrets.names();
             state = omitted.isEmpty() ? state : secrets.redacted().toByteArray();

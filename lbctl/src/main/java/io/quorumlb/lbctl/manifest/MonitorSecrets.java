@@ -11,7 +11,7 @@ import java.util.TreeSet;
 
 /**
  * The settings that may contain secrets: webhooks, probe dialogues that send text, and all probe headers not known to
- * be harmless.
+ * be harmless. They are removed from the backup of a node that does not omit them itself; a restore masks them by name.
  *
  * @param names the settings, with their pools
  * @param redacted the state with these settings removed

@@ -9,6 +9,7 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.BackupRequest;
 import io.quorumlb.proto.v1.BackupResponse;
+import io.quorumlb.proto.v1.BackupSecrets;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 
 /** The RPCs for the configuration as a whole: manifests, revisions and backups. */
@@ -33,6 +34,12 @@ record ConfigurationRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner confi
         if (!request.getPageToken().isEmpty()) {
             return backups.next(request.getPageToken()).orElseThrow(ApiErrors::backupExpired);
         }
+        if (request.getSecrets() == BackupSecrets.UNRECOGNIZED) {
+            throw ApiErrors.invalid(
+                    "secrets",
+                    "secrets %d is unknown: use BACKUP_SECRETS_OMIT or BACKUP_SECRETS_INCLUDE"
+                            .formatted(request.getSecretsValue()));
+        }
         NodeState state = watch.current();
         if (!state.log().caughtUp() && !state.log().isLeaderless()) {
             throw ApiErrors.notCaughtUp();
@@ -41,6 +48,6 @@ record ConfigurationRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner confi
                 ? "node %s has no leader: the backup lacks anything that other nodes committed after entry %d"
                         .formatted(state.settings().self(), state.appliedIndex())
                 : "";
-        return backups.first(state, caveat);
+        return backups.first(state, request.getSecrets(), caveat);
     }
 }

@@ -3,14 +3,18 @@ package io.quorumlb.node.backup;
 import com.google.protobuf.ByteString;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.consensus.wire.SnapshotSecrets;
 import io.quorumlb.consensus.wire.StateDigest;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.proto.v1.BackupResponse;
+import io.quorumlb.proto.v1.BackupSecrets;
+import io.quorumlb.proto.v1.ClusterSnapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.zip.GZIPOutputStream;
@@ -67,9 +71,15 @@ public final class BackupPager {
      *
      * @param caveat a warning for the operator; empty if the state is known to be current
      */
-    public BackupResponse first(NodeState state, String caveat) {
+    public BackupResponse first(NodeState state, BackupSecrets secrets, String caveat) {
         ClusterState cluster = state.cluster();
-        byte[] snapshot = SnapshotCodec.toWire(cluster).toByteArray();
+        ClusterSnapshot complete = SnapshotCodec.toWire(cluster);
+        ClusterSnapshot sent = switch (secrets) {
+            case BACKUP_SECRETS_INCLUDE -> complete;
+            case BACKUP_SECRETS_UNSPECIFIED -> SnapshotSecrets.packed(complete);
+            case BACKUP_SECRETS_OMIT, UNRECOGNIZED -> SnapshotSecrets.masked(complete);
+        };
+        byte[] snapshot = sent.toByteArray();
         BackupResponse head = BackupResponse.newBuilder()
                 .setAnsweredBy(state.settings().self().value())
                 .setClusterId(state.settings().clusterId())
@@ -78,6 +88,8 @@ public final class BackupPager {
                 .setFeatureLevel(cluster.featureLevel())
                 .setDigest(StateDigest.of(snapshot).hex())
                 .setCaveat(caveat)
+                .addAllOmittedSecrets(
+                        secrets == BackupSecrets.BACKUP_SECRETS_OMIT ? SnapshotSecrets.names(complete) : List.of())
                 .build();
         ByteString content = compressed(snapshot);
         synchronized (this) {

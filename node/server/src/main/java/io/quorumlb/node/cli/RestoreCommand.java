@@ -8,6 +8,7 @@ import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.raft.ClusterBootstrap;
 import io.quorumlb.consensus.raft.StoppedLog;
+import io.quorumlb.consensus.wire.SnapshotSecrets;
 import io.quorumlb.node.config.ConfigurationException;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.NodeConfiguration;
@@ -62,7 +63,7 @@ final class RestoreCommand implements NodeCommand {
         ClusterState state;
         try {
             backup = BackupFile.read(bytes(backupFile, BackupFile.BYTES_MAX), passphrase(passphraseFile));
-            state = ClusterBootstrap.state(backup);
+            state = ClusterBootstrap.state(ClusterBootstrap.restorable(backup));
         } catch (UnreadableFileException e) {
             throw e;
         } catch (IOException e) {
@@ -137,8 +138,12 @@ final class RestoreCommand implements NodeCommand {
         out.printf(
                 "Node %s will start with the state of cluster %s from %s, entry %d: %s.%n",
                 configuration.self(), header.cluster(), header.time(), header.entry(), StateSummary.of(state));
-        header.leftOut()
+        SnapshotSecrets.omitted(state)
                 .forEach(secret -> out.printf("  not in the backup, set it again once the cluster runs: %s%n", secret));
+        if (state.model().pools().values().stream()
+                .anyMatch(pool -> pool.monitor().check().omittedSecret().isPresent())) {
+            out.println("  until then, every probe of these pools fails");
+        }
         SortedSet<NodeId> unknownNodes = state.model().segments().values().stream()
                 .flatMap(segment -> segment.preferredOwners().stream())
                 .filter(node -> !configuration.nodes().containsKey(node))

@@ -56,6 +56,11 @@ public final class Prober {
      * anything was sent is a local error and does not count as a probe.
      */
     public ProbeAttempt<ProbeResult> probe(ProbeTarget target) {
+        // Without its secret a check could pass on a member that the real check rejects.
+        Optional<String> omitted = target.monitor().check().omittedSecret();
+        if (omitted.isPresent()) {
+            return new ProbeAttempt.Sent<>(failed(omitted.get()));
+        }
         Supplier<ProbeAttempt<ProbeResult>> probe =
                 () -> target.vips().isEmpty() ? check(target) : new VipProbe(target, this::check).run();
         return target.checksHost() ? HostProbe.alongside(target, probe) : probe.get();

@@ -67,6 +67,10 @@ public final class WebhookSender {
     /** Sends a message once. Blocks until the response, the webhook's timeout or an interrupt. */
     public NodeEvent.WebhookSent send(NodeEffect.SendWebhook send) {
         Webhook webhook = send.webhook();
+        Optional<String> omitted = webhook.omittedSecret();
+        if (omitted.isPresent()) {
+            return send.finished(DeliveryResult.failed(omitted.get()));
+        }
         try {
             Optional<SSLContext> tls = webhook.url().tls() ? Optional.of(context(webhook.ca())) : Optional.empty();
             WebhookResponse response = post(webhook, tls, WebhookRequest.of(send, Instant.now()));

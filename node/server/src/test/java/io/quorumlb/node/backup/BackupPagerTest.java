@@ -18,6 +18,7 @@ import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.proto.v1.BackupResponse;
+import io.quorumlb.proto.v1.BackupSecrets;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import java.io.IOException;
 import java.time.Duration;
@@ -53,12 +54,12 @@ class BackupPagerTest {
 
     @Test
     void togetherTheyAreTheStateOfTheMomentWhenTheFirstWasAskedFor() throws IOException {
-        BackupResponse part = parts.first(node(STATE), "");
+        BackupResponse part = parts.first(node(STATE), BackupSecrets.BACKUP_SECRETS_INCLUDE, "");
         ByteString all = part.getPart();
         int count = 1;
         while (!part.getNextPageToken().isEmpty()) {
             // Others ask meanwhile, of a state that has gone on.
-            BackupResponse _ = parts.first(node(ClusterState.empty()), "");
+            BackupResponse _ = parts.first(node(ClusterState.empty()), BackupSecrets.BACKUP_SECRETS_INCLUDE, "");
             part = parts.next(part.getNextPageToken()).orElseThrow();
             assertTrue(part.getPart().size() <= PART);
             all = all.concat(part.getPart());
@@ -73,7 +74,8 @@ class BackupPagerTest {
 
     @Test
     void whoStaysAwayForAMinuteBeginsAgain() {
-        String next = parts.first(node(STATE), "").getNextPageToken();
+        String next = parts.first(node(STATE), BackupSecrets.BACKUP_SECRETS_INCLUDE, "")
+                .getNextPageToken();
         now += Duration.ofSeconds(61).toNanos();
         assertEquals(Optional.empty(), parts.next(next));
         assertEquals(Optional.empty(), parts.next("7-700"));

@@ -62,6 +62,16 @@ class DialogueProbeTest {
     }
 
     @Test
+    void checkWithAnOmittedSecretFailsOnAMemberThatWouldPass() throws IOException {
+        try (var server = LoopbackServer.trickling("+OK", 2)) {
+            assertResult(
+                    "down: a send step was omitted from the backup",
+                    steps("send <hidden>", "expect +OK"),
+                    server.port());
+        }
+    }
+
+    @Test
     void bytesAreFoundAcrossReads() throws IOException {
         try (var server = LoopbackServer.trickling("aaab\0\377", 2)) {
             assertResult("up", steps("send \\n", "expect aab\\x00\\xff"), server.port());

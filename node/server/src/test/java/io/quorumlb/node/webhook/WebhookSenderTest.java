@@ -104,6 +104,19 @@ class WebhookSenderTest {
     }
 
     @Test
+    void sendsNothingUntilEveryOmittedSecretIsSetAgain() throws IOException {
+        try (var receiver = LoopbackReceiver.plain()) {
+            Webhook original = webhook("http://127.0.0.1:PORT/token", receiver.port());
+            Webhook restored = original.withoutSecrets();
+            for (Webhook webhook :
+                    List.of(restored, restored.withUrl(original.url()), restored.withSecrets(original.secrets()))) {
+                assertTrue(send(webhook).error().contains("was omitted from the backup"));
+            }
+            assertEquals(0, receiver.waiting());
+        }
+    }
+
+    @Test
     void followsNoRedirect() throws IOException {
         try (var receiver = LoopbackReceiver.plain()) {
             receiver.status = 307;

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.ProbeStep;
+import io.quorumlb.consensus.wire.SnapshotSecrets;
 import io.quorumlb.net.SecretHeaders;
 import io.quorumlb.net.SecretSteps;
 import io.quorumlb.node.access.CallContext;
@@ -43,12 +44,7 @@ public final class ProbeSecrets {
     @SuppressWarnings("unchecked") // A message's builder builds messages of its type.
     public static <M extends Message> M masked(M message) {
         if (message instanceof HealthMonitor monitor) {
-            var masked = monitor.toBuilder().clearSteps();
-            monitor.getStepsList().forEach(step -> masked.addSteps(SecretSteps.masked(step)));
-            monitor.getHeadersMap().keySet().stream()
-                    .filter(SecretHeaders::isSecret)
-                    .forEach(name -> masked.putHeaders(name, SecretHeaders.MASK));
-            return (M) masked.build();
+            return (M) SnapshotSecrets.masked(monitor, SecretHeaders.MASK);
         }
         if (!canHoldMonitor(message.getDescriptorForType())) {
             return message;

@@ -30,9 +30,21 @@ record ConfigChange(PlanContext context, Command command, ClusterState after) {
 
     /** Returns a message for each serving listener that the change takes out of service or disrupts. */
     List<String> warnings() {
-        return Stream.concat(
-                        Warnings.lostServices(context.cluster(), after).stream(),
-                        ForwardingWarnings.between(context.state(), after).stream())
+        return Stream.of(
+                        Warnings.lostServices(context.cluster(), after),
+                        ForwardingWarnings.between(context.state(), after),
+                        omittedSecrets())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** An undo or a mask can set a check whose secret a restored backup lacked. */
+    private List<String> omittedSecrets() {
+        var pools = after.model().pools();
+        return pools.changedSince(context.model().pools()).stream()
+                .flatMap(id -> pools.find(id).stream())
+                .flatMap(pool -> pool.monitor().check().omittedSecret().stream()
+                        .map(reason -> "every probe of pool %s fails, because %s".formatted(pool.name(), reason)))
                 .toList();
     }
 
