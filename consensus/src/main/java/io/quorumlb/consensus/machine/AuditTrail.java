@@ -1,6 +1,8 @@
 package io.quorumlb.consensus.machine;
 
-import io.quorumlb.consensus.model.RequestId;
+import io.quorumlb.consensus.model.Caller;
+import io.quorumlb.consensus.model.Role;
+import io.quorumlb.consensus.revision.FairShare;
 import io.quorumlb.consensus.revision.SlidingList;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +14,7 @@ import java.util.Optional;
  * @param records oldest first, at most {@value #COUNT_MAX}
  */
 public record AuditTrail(List<WriteRecord> records) {
-    /** The maximum number of records; a further one evicts the oldest. */
+    /** The maximum number of records; a further one evicts one. */
     public static final int COUNT_MAX = 10_000;
 
     public AuditTrail {
@@ -31,13 +33,30 @@ public record AuditTrail(List<WriteRecord> records) {
 
     /** Returns the record with a sequence number, or empty if it is not retained. */
     public Optional<WriteRecord> record(long sequence) {
-        long at = records.isEmpty() ? -1 : sequence - records.getFirst().sequence();
-        return at < 0 || at >= records.size() ? Optional.empty() : Optional.of(records.get((int) at));
+        int at = SlidingList.search(records, WriteRecord::sequence, sequence);
+        return at < records.size() && records.get(at).sequence() == sequence
+                ? Optional.of(records.get(at))
+                : Optional.empty();
     }
 
-    AuditTrail with(long millis, AuditInfo author, RequestId request, long revision) {
-        return new AuditTrail(SlidingList.copyOf(records)
-                .withoutFirst(Math.max(0, records.size() + 1 - COUNT_MAX))
-                .with(new WriteRecord(last() + 1, millis, author, request, revision)));
+    /** Appends a record. A full trail evicts the oldest record of the caller that has the most. */
+    AuditTrail with(WriteRecord record, int featureLevel) {
+        SlidingList<WriteRecord> all = SlidingList.copyOf(records).with(record);
+        if (all.size() <= COUNT_MAX) {
+            return new AuditTrail(all);
+        }
+        int evicted = featureLevel < FairShare.SINCE ? 0 : FairShare.selectEviction(all, Holder::of, _ -> 1);
+        return new AuditTrail(all.replacing(evicted, evicted + 1, List.of()));
+    }
+
+    /** A caller's writes without effect count separately, so that repeating one does not erase its real changes. */
+    private record Holder(String caller, Role role, boolean withoutEffect) {
+        static Holder of(WriteRecord record) {
+            Caller caller = record.author().caller();
+            return new Holder(
+                    caller.name(),
+                    caller.role(),
+                    record.unchanged() && record.author().changes().isEmpty());
+        }
     }
 }

@@ -20,6 +20,7 @@ import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.revision.Configuration;
+import io.quorumlb.consensus.revision.FairShare;
 import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.consensus.revision.Revision;
 import io.quorumlb.consensus.revision.RevisionHistory;
@@ -182,7 +183,10 @@ public record ClusterState(
 
     /** Returns a copy with the change appended to the revision history. */
     ClusterState with(Revision change) {
-        return withRevisions(revisions.with(change));
+        return withRevisions(
+                featureLevel >= FairShare.SINCE
+                        ? revisions.withFairEviction(change, configuration())
+                        : revisions.with(change));
     }
 
     ClusterState with(Timers other) {

@@ -4,6 +4,7 @@ import io.quorumlb.consensus.machine.Outcome.Cause;
 import io.quorumlb.consensus.machine.Outcome.Rejected;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.ConfigObject;
+import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
@@ -12,6 +13,8 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Overflow;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.revision.MemberTimers;
+import io.quorumlb.consensus.revision.Timers;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import java.util.List;
@@ -30,7 +33,7 @@ import java.util.stream.Stream;
  * so no other write can come between it and the commit.
  *
  * <p>It covers the objects that the command names, and then the difference that the command made, which includes
- * indirect changes. Commands and object kinds that this class does not list are forbidden.
+ * indirect changes, and the effects on other objects. Commands and object kinds that this class does not list are forbidden.
  */
 final class Confinement {
     private record Kind(ObjectKind kind, Function<Model, IdMap<? extends ConfigObject>> objects) {}
@@ -41,6 +44,9 @@ final class Confinement {
             new Kind(ObjectKind.LOAD_BALANCER, Model::loadBalancers),
             new Kind(ObjectKind.PREFIX_LIST, Model::prefixLists),
             new Kind(ObjectKind.LISTENER, Model::listeners));
+
+    /** The first feature level at which timers, reachable members and shared capacities are checked too. */
+    private static final int EFFECTS_SINCE = 3;
 
     private final Caller tenant;
     private final Model before;
@@ -73,8 +79,72 @@ final class Confinement {
         return first(
                         WRITABLE.stream(),
                         kind -> confinement.checkChanges(kind, applied.state().model()))
+                .or(() ->
+                        state.featureLevel() >= EFFECTS_SINCE && applied.state().revision() != state.revision()
+                                ? confinement.checkEffects(state.timers(), applied.state())
+                                : Optional.empty())
                 .map(rejection -> new ApplyResult(state, rejection))
                 .orElse(applied);
+    }
+
+    /** Checks what a write does to the objects that it leaves unchanged. */
+    private Optional<Rejected> checkEffects(Timers timers, ClusterState next) {
+        Model after = next.model();
+        return first(
+                        Stream.concat(timers.members().keySet().stream(), next.timers().members().keySet().stream())
+                                .filter(id ->
+                                        !timers.of(id).equals(next.timers().of(id))),
+                        id -> after.members().find(id).flatMap(member -> checkTimers(member, timers, next)))
+                .or(() -> first(
+                        after.members().changedSince(before.members()).stream()
+                                .filter(id -> after.members()
+                                        .find(id)
+                                        .filter(member -> !member.retired())
+                                        .isEmpty()),
+                        id -> before.members().find(id).flatMap(member -> checkStaticMacUnused(member, after))))
+                .or(() -> MemberExposure.find(before, after, member -> isForeign(after, member))
+                        .flatMap(overlap -> forbid(
+                                memberRef(after, overlap.own()) + ".address",
+                                "cannot let listeners or probes reach %s through %s, because it belongs to %s outside the selector: use another address or port, or ask an operator"
+                                        .formatted(
+                                                overlap.foreign().key(),
+                                                memberRef(after, overlap.own()),
+                                                memberRef(after, overlap.foreign())))))
+                .or(() -> TenantCapacity.check(tenant, before, after));
+    }
+
+    /** A drain deadline or a ramp also applies to the member's copies in linked pools. A hold does not. */
+    private Optional<Rejected> checkTimers(Member member, Timers timers, ClusterState next) {
+        Model after = next.model();
+        MemberTimers old = timers.of(member.id());
+        MemberTimers now = next.timers().of(member.id());
+        if (old.withHold(now.hold()).equals(now)) {
+            return Optional.empty();
+        }
+        return FollowedPool.copies(after, member).stream()
+                .filter(copy -> isForeign(after, copy))
+                .findFirst()
+                .flatMap(copy -> forbidChange(memberRef(after, copy)))
+                .or(() -> now.drain().flatMap(_ -> checkStaticMacUnused(member, after)));
+    }
+
+    /** A static MAC address applies to its host in all pools, so deleting the member can cut off the others. */
+    private Optional<Rejected> checkStaticMacUnused(Member deleted, Model after) {
+        if (deleted.retired() || deleted.staticMac().isEmpty()) {
+            return Optional.empty();
+        }
+        return after.members().values().stream()
+                .filter(other -> other.key().address().equals(deleted.key().address()))
+                .filter(other -> !other.retired() && other.staticMac().isEmpty() && isForeign(after, other))
+                .findFirst()
+                .flatMap(other -> forbid(
+                        memberRef(before, deleted) + ".static_mac",
+                        "cannot delete %s, whose static MAC address also applies to %s: ask an operator"
+                                .formatted(memberRef(before, deleted), memberRef(after, other))));
+    }
+
+    private static ObjectRef memberRef(Model model, Member member) {
+        return new ObjectRef(ObjectKind.MEMBER, name(model, member));
     }
 
     private Optional<Rejected> checkCommand(Command command) {
@@ -126,11 +196,7 @@ final class Confinement {
     }
 
     private Optional<Rejected> checkOld(ObjectKind kind, ConfigObject object) {
-        boolean inForeignPool = object instanceof Member member
-                && before.pools().find(member.poolId()).filter(this::isForeign).isPresent();
-        return inForeignPool || isForeign(object)
-                ? forbidChange(new ObjectRef(kind, name(before, object)))
-                : Optional.empty();
+        return isForeign(before, object) ? forbidChange(new ObjectRef(kind, name(before, object))) : Optional.empty();
     }
 
     private Optional<Rejected> checkNew(ObjectKind kind, ConfigObject object, Model after) {
@@ -222,6 +288,16 @@ final class Confinement {
 
     private boolean isForeign(ConfigObject object) {
         return !tenant.selector().matches(object.meta().labels());
+    }
+
+    /** A member is also foreign if its pool is. */
+    private boolean isForeign(Model model, ConfigObject object) {
+        return isForeign(object)
+                || (object instanceof Member member
+                        && model.pools()
+                                .find(member.poolId())
+                                .filter(this::isForeign)
+                                .isPresent());
     }
 
     private Optional<Rejected> forbidChange(ObjectRef object) {

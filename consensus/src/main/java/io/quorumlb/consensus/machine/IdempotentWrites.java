@@ -47,19 +47,15 @@ final class IdempotentWrites {
                 return new ApplyResult(state, mismatch.get());
             }
         }
-        if (requests.isFull()) {
-            return ApplyResults.rejected(
-                    state,
-                    Cause.TOO_MANY,
-                    "options.request_id",
-                    "%d writes were made within ten minutes, which is the limit for tracking request IDs: retry in a minute"
-                            .formatted(RequestCache.COUNT_MAX));
+        Optional<Outcome.Rejected> full = requests.checkRoom(origin, state.featureLevel());
+        if (full.isPresent()) {
+            return new ApplyResult(state, full.get());
         }
         // Timers start at the time of the write that sets them.
         ApplyResult applied = Confinement.apply(
                 state, write, () -> StateMachine.dispatch(state.withRequests(requests), write.command(), checkpoint));
         return applied.outcome() instanceof Outcome.Done done
-                ? new ApplyResult(applied.state().withRequests(requests.with(origin, done)), done)
+                ? new ApplyResult(applied.state().withRequests(requests.with(origin, done, state)), done)
                 : new ApplyResult(state, applied.outcome());
     }
 

@@ -18,7 +18,7 @@ public final class ObjectIds {
     /** The first feature level at which IDs are reused. */
     private static final int REUSE_SINCE = 1;
 
-    private static final int MAX = 65_535;
+    static final int MAX = 65_535;
     private static final int ALL = 100;
     private static final int SCARCE_PERCENT = 80;
 

@@ -2,6 +2,7 @@ package io.quorumlb.consensus.machine;
 
 import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.machine.Outcome.Rejected;
+import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** Applies pool edits. Members and generations are handled elsewhere. */
 public final class PoolEdits {
@@ -190,11 +192,16 @@ public final class PoolEdits {
 
     /** Returns the total slot count of all pools. A pool with a fail-open listener counts twice. */
     public static long slots(Model model) {
+        return slots(model, _ -> true);
+    }
+
+    static long slots(Model model, Predicate<ConfigObject> pools) {
         SortedSet<Integer> failOpenPools = new TreeSet<>();
         model.listeners().values().stream()
                 .filter(listener -> listener.whenEmpty() instanceof EmptyPolicy.FailOpen)
                 .forEach(listener -> failOpenPools.add(listener.poolId()));
         return model.pools().values().stream()
+                .filter(pools)
                 .mapToLong(pool -> (long) Math.max(
                                 pool.slots(),
                                 pool.upgrade().map(PoolUpgrade::slots).orElse(0))

@@ -1,10 +1,13 @@
 package io.quorumlb.consensus.machine;
 
+import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.RequestId;
+import io.quorumlb.consensus.revision.FairShare;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /**
  * The outcomes of recent writes by request ID, so that a retry returns the first result instead of being applied again.
@@ -24,6 +27,12 @@ public record RequestCache(
 
     /** Size limit of all stored responses together. A write beyond it succeeds, and only its outcome is kept. */
     static final int RESPONSE_BYTES_MAX = 4 << 20;
+
+    /** One tenant can hold a quarter of the results and of the responses' bytes. */
+    private static final FairShare TENANT_SHARE = new FairShare(1, 3);
+
+    /** Any other caller can hold seven eighths. */
+    private static final FairShare OPERATOR_SHARE = new FairShare(7, 1);
 
     /** The number of minutes kept before the current one, so a result stays for at least ten minutes. */
     private static final long MINUTES_KEPT = 10;
@@ -51,11 +60,12 @@ public record RequestCache(
      * @param content the digest of the request
      * @param done the outcome
      * @param response the first response; empty if the write supplied none or there was no room for it
+     * @param caller the {@link Caller#quotaKey} of the writer; empty if it is unknown, or below feature level 3
      */
-    public record CachedResult(String content, Outcome.Done done, Optional<StoredResponse> response) {
+    public record CachedResult(String content, Outcome.Done done, Optional<StoredResponse> response, String caller) {
         /** Creates a result without a stored response. */
         public CachedResult(String content, Outcome.Done done) {
-            this(content, done, Optional.empty());
+            this(content, done, Optional.empty(), "");
         }
     }
 
@@ -85,8 +95,61 @@ public record RequestCache(
         return Optional.empty();
     }
 
-    boolean isFull() {
+    private boolean isFull() {
         return count() >= COUNT_MAX;
+    }
+
+    /** Rejects a write if the cache is full, or its caller has used its share. */
+    Optional<Outcome.Rejected> checkRoom(Origin origin, int featureLevel) {
+        if (isFull()) {
+            return tooMany(
+                    "%d writes were made within ten minutes, which is the limit for tracking request IDs: retry in a minute"
+                            .formatted(COUNT_MAX));
+        }
+        int total = count() + 1;
+        // While the clock is stalled no share would free up, and a full cache evicts instead.
+        return sharingCaller(origin, featureLevel)
+                .filter(caller ->
+                        !isStalled(origin.stampMillis()) && share(caller).isExceeded(total, COUNT_MAX - total))
+                .flatMap(caller -> {
+                    long own = heldBy(caller, _ -> 1);
+                    return share(caller).isExceeded(own + 1, COUNT_MAX - total)
+                            ? tooMany(
+                                    "'%s' made %d writes within ten minutes, which is its share of the %d request IDs: retry in a minute, or combine changes in one Apply"
+                                            .formatted(caller.name(), own, COUNT_MAX))
+                            : Optional.empty();
+                });
+    }
+
+    private static Optional<Outcome.Rejected> tooMany(String message) {
+        return Optional.of(new Outcome.Rejected(Outcome.Cause.TOO_MANY, "options.request_id", message));
+    }
+
+    private static Optional<Caller> sharingCaller(Origin origin, int featureLevel) {
+        return origin.author().map(AuditInfo::caller).filter(_ -> featureLevel >= FairShare.SINCE);
+    }
+
+    private static FairShare share(Caller caller) {
+        return caller.isConfined() ? TENANT_SHARE : OPERATOR_SHARE;
+    }
+
+    private long heldBy(Caller caller, ToLongFunction<CachedResult> size) {
+        String key = caller.quotaKey();
+        return sum(result -> result.caller().equals(key) ? size.applyAsLong(result) : 0);
+    }
+
+    private long sum(ToLongFunction<CachedResult> size) {
+        long sum = 0;
+        for (SortedMap<RequestId, CachedResult> minute : minutes.values()) {
+            for (CachedResult result : minute.values()) {
+                sum += size.applyAsLong(result);
+            }
+        }
+        return sum;
+    }
+
+    private boolean isStalled(long millis) {
+        return minute(millis) < minute(clockMillis) - MINUTES_KEPT;
     }
 
     private int count() {
@@ -112,8 +175,7 @@ public record RequestCache(
      * @param millis the time of the next write on the leader's clock
      */
     RequestCache evictIfClockStalled(long millis, int featureLevel) {
-        boolean stalled = minute(millis) < minute(clockMillis) - MINUTES_KEPT;
-        if (featureLevel < BOUNDED_SINCE || !stalled || !isFull()) {
+        if (featureLevel < BOUNDED_SINCE || !isStalled(millis) || !isFull()) {
             return this;
         }
         long[] revisions = minutes.values().stream()
@@ -139,26 +201,38 @@ public record RequestCache(
         return new RequestCache(millis, minutes.tailMap(minute(millis) - MINUTES_KEPT), audit);
     }
 
-    private boolean hasRoomFor(StoredResponse response) {
-        long bytes = response.size();
-        for (SortedMap<RequestId, CachedResult> minute : minutes.values()) {
-            for (CachedResult result : minute.values()) {
-                bytes += result.response().isPresent() ? result.response().get().size() : 0;
-            }
-        }
-        return bytes <= RESPONSE_BYTES_MAX;
+    private boolean hasRoomFor(StoredResponse response, Optional<Caller> writer) {
+        ToLongFunction<CachedResult> size = result ->
+                result.response().isPresent() ? result.response().get().size() : 0;
+        long total = response.size() + sum(size);
+        long free = RESPONSE_BYTES_MAX - total;
+        return free >= 0
+                && writer.filter(caller -> share(caller).isExceeded(total, free)
+                                && share(caller).isExceeded(response.size() + heldBy(caller, size), free))
+                        .isEmpty();
     }
 
-    RequestCache with(Origin origin, Outcome.Done done) {
+    /** Records a successful write that was applied to the given state. */
+    RequestCache with(Origin origin, Outcome.Done done, ClusterState before) {
+        int level = before.featureLevel();
+        Optional<Caller> caller = sharingCaller(origin, level);
+        boolean unchanged = level >= FairShare.SINCE && done.revision() == before.revision();
         AuditTrail trail = origin.author()
-                .map(author -> audit.with(clockMillis, author, origin.request(), done.revision()))
+                .map(author -> audit.with(
+                        new WriteRecord(
+                                audit.last() + 1, clockMillis, author, origin.request(), done.revision(), unchanged),
+                        level))
                 .orElse(audit);
         SortedMap<Long, SortedMap<RequestId, CachedResult>> next = new TreeMap<>(minutes);
         SortedMap<RequestId, CachedResult> present =
                 new TreeMap<>(minutes.getOrDefault(minute(clockMillis), new TreeMap<>()));
         present.put(
                 origin.request(),
-                new CachedResult(origin.content(), done, origin.response().filter(this::hasRoomFor)));
+                new CachedResult(
+                        origin.content(),
+                        done,
+                        origin.response().filter(response -> hasRoomFor(response, caller)),
+                        caller.map(Caller::quotaKey).orElse("")));
         next.put(minute(clockMillis), Collections.unmodifiableSortedMap(present));
         return new RequestCache(clockMillis, next, trail);
     }

@@ -1,9 +1,12 @@
 package io.quorumlb.consensus.machine;
 
 import io.quorumlb.consensus.machine.Outcome.Rejected;
+import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Pool;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -13,13 +16,13 @@ import java.util.function.ToLongFunction;
  */
 final class SizeLimits {
     private static final int SINCE = 2;
-    private static final long MAX = 1 << 19;
+    static final long MAX = 1 << 19;
 
     private SizeLimits() {}
 
     /** Rejects too many listener-member pairs. Each pair needs a flow in both directions. */
     static Optional<Rejected> checkPairs(ClusterState before, Model next) {
-        return exceeded(before, next, SizeLimits::countPairs)
+        return exceeded(before, next, model -> countPairs(model, _ -> true))
                 .map(count -> Rejections.limit(
                         "listener.pool",
                         "listeners and the members of their pools would form %d pairs, at most %d fit into a switch: use port ranges, or fewer listeners per pool"
@@ -43,8 +46,10 @@ final class SizeLimits {
         return count > MAX && count > counter.applyAsLong(before.model()) ? Optional.of(count) : Optional.empty();
     }
 
-    private static long countPairs(Model model) {
-        return model.pools().keySet().stream()
+    static long countPairs(Model model, Predicate<ConfigObject> pools) {
+        return model.pools().values().stream()
+                .filter(pools)
+                .map(Pool::id)
                 .mapToLong(pool -> (long) model.listenersReaching(pool).size()
                         * model.presentMembersOf(pool).size())
                 .sum();

@@ -1,7 +1,9 @@
 package io.quorumlb.consensus.machine;
 
 import io.quorumlb.consensus.machine.Outcome.Cause;
+import io.quorumlb.consensus.revision.FairShare;
 import io.quorumlb.consensus.revision.Revision;
+import java.util.Optional;
 
 /** The deterministic state machine: nodes that apply the same commands in the same order reach the same state. */
 public final class StateMachine {
@@ -49,6 +51,21 @@ public final class StateMachine {
         return new ApplyResult(recorded ? next.with(revision(state, next, command)) : next, applied.outcome());
     }
 
+    /**
+     * Returns the rejection that a write would get in this state, apart from those that depend on the leader's clock
+     * or on a bug. The Raft log decides those.
+     */
+    public static Optional<Outcome.Rejected> predictRejection(ClusterState state, Command.Requested write) {
+        boolean seen = state.requests().lookup(write.origin().request()).isPresent();
+        try {
+            ApplyResult result =
+                    dispatch(seen ? state : state.withRequests(RequestCache.none()), write, RUN_TO_COMPLETION);
+            return result.outcome() instanceof Outcome.Rejected rejection ? Optional.of(rejection) : Optional.empty();
+        } catch (RuntimeException _) {
+            return Optional.empty();
+        }
+    }
+
     private static Revision revision(ClusterState before, ClusterState after, Command command) {
         Revision.Cause cause = switch (command) {
             case Command.AdvanceClock _ -> Revision.Cause.TIME;
@@ -60,12 +77,17 @@ public final class StateMachine {
             default -> Revision.Cause.WRITE;
         };
         long write = after.requests().audit().last();
+        String caller =
+                command instanceof Command.Requested(Origin origin, var _) && after.featureLevel() >= FairShare.SINCE
+                        ? origin.author().map(author -> author.caller().name()).orElse("")
+                        : "";
         return Revision.between(
-                before.configuration(),
-                after.configuration(),
-                after.requests().clockMillis(),
-                cause,
-                write == before.requests().audit().last() ? 0 : write);
+                        before.configuration(),
+                        after.configuration(),
+                        after.requests().clockMillis(),
+                        cause,
+                        write == before.requests().audit().last() ? 0 : write)
+                .by(caller);
     }
 
     /** Applies a command without recording its revision. Also called for the command inside a client's write. */

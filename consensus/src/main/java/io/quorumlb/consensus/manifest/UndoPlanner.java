@@ -311,7 +311,7 @@ public final class UndoPlanner {
         }
     }
 
-    /** Returns the last revision in which a client set the member's ceiling. Ramp steps do not count. */
+    /** Returns the last revision in which a client set the member's ceiling. Ramp steps do not count, unless evicted. */
     private long lastCeilingWrite(int id) {
         long found = 0;
         Optional<Integer> one = ceiling(after, id);
@@ -319,8 +319,8 @@ public final class UndoPlanner {
             Optional<Integer> next = ceiling(later.model(), id);
             boolean written = state.revisions()
                     .revision(later.revision())
-                    .filter(by -> by.cause() == Revision.Cause.WRITE)
-                    .isPresent();
+                    .map(by -> by.cause() == Revision.Cause.WRITE)
+                    .orElse(true);
             if (!next.equals(one) && written) {
                 found = later.revision();
             }

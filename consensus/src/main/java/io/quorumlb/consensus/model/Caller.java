@@ -47,6 +47,15 @@ public record Caller(String name, Role role, String address, LabelSelector selec
         this(name, role, address, LabelSelector.ALL);
     }
 
+    /**
+     * Returns the key under which quotas count the caller. With open access all callers are administrators of the same
+     * name, so administrators are distinguished by address.
+     */
+    public String quotaKey() {
+        int port = address.lastIndexOf(':');
+        return role == Role.ADMIN ? name + " " + (port < 0 ? address : address.substring(0, port)) : name;
+    }
+
     /** Returns true if the selector limits the caller's writes. */
     public boolean isConfined() {
         return role == Role.TENANT;

@@ -80,6 +80,16 @@ public record ReverseDelta(
             return before;
         }
 
+        private Part<T> followedBy(Part<T> later) {
+            SortedMap<Integer, T> allOld = new TreeMap<>(later.old);
+            allOld.keySet().removeAll(created);
+            allOld.putAll(old);
+            SortedSet<Integer> allCreated = new TreeSet<>(later.created);
+            allCreated.removeAll(old.keySet());
+            allCreated.addAll(created);
+            return new Part<>(allOld, allCreated);
+        }
+
         private int count() {
             return old.size() + created.size();
         }
@@ -99,10 +109,22 @@ public record ReverseDelta(
                         IdMap.of(after.timers().members())));
     }
 
-    /** Applies this delta and returns the previous configuration. */
-    Configuration before(Configuration after) {
+    /** Returns the delta that reverses both this change and the next one. */
+    ReverseDelta followedBy(ReverseDelta later) {
+        return new ReverseDelta(
+                segments.followedBy(later.segments),
+                pools.followedBy(later.pools),
+                members.followedBy(later.members),
+                listeners.followedBy(later.listeners),
+                loadBalancers.followedBy(later.loadBalancers),
+                prefixLists.followedBy(later.prefixLists),
+                timers.followedBy(later.timers));
+    }
+
+    /** Applies this delta and returns the previous configuration, which had the given revision. */
+    Configuration before(Configuration after, long revision) {
         return new Configuration(
-                after.revision() - 1,
+                revision,
                 after.model()
                         .next(
                                 segments.before(after.model().segments()),

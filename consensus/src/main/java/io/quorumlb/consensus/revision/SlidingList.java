@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
+import java.util.function.ToLongFunction;
 import java.util.stream.Gatherers;
 
 /**
@@ -14,7 +15,7 @@ import java.util.stream.Gatherers;
 public final class SlidingList<T> extends AbstractList<T> implements RandomAccess {
     private static final int PAGE = 64;
 
-    /** The oldest elements, which no longer fill a page. */
+    /** The oldest elements, which are no longer paged. */
     private final List<T> head;
 
     /** Only the last page can be incomplete. */
@@ -56,6 +57,37 @@ public final class SlidingList<T> extends AbstractList<T> implements RandomAcces
         return new SlidingList<>(
                 List.copyOf(first.subList(rest, first.size())),
                 page == 0 ? pages : List.copyOf(pages.subList(page, pages.size())));
+    }
+
+    /** Returns a list in which a range is replaced. The cost grows with the end of the range. */
+    public SlidingList<T> replacing(int from, int to, List<T> elements) {
+        Objects.checkFromToIndex(from, to, size());
+        if (from == 0 && elements.isEmpty()) {
+            return withoutFirst(to);
+        }
+        List<T> first = new ArrayList<>(head);
+        int page = 0;
+        while (first.size() < to) {
+            first.addAll(pages.get(page++));
+        }
+        first.subList(from, to).clear();
+        first.addAll(from, elements);
+        return new SlidingList<>(List.copyOf(first), List.copyOf(pages.subList(page, pages.size())));
+    }
+
+    /** Returns the index of the first element whose key is at least the given one. The keys must ascend. */
+    public static <T> int search(List<T> elements, ToLongFunction<T> keys, long key) {
+        int low = 0;
+        int high = elements.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (keys.applyAsLong(elements.get(middle)) < key) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
     }
 
     @Override

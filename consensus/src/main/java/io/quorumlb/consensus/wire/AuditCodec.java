@@ -31,6 +31,7 @@ public final class AuditCodec {
                 .setRequestId(record.request().value())
                 .setNode(author.node().value())
                 .setRevision(record.revision())
+                .setConfigurationUnchanged(record.unchanged())
                 .addAllChanges(toWire(author.changes()))
                 .build();
     }
@@ -70,7 +71,8 @@ public final class AuditCodec {
                         WireField.parse("snapshot.audit.node", message.getNode(), NodeId::new),
                         changes(message.getChangesList())),
                 WireField.parse("snapshot.audit.request_id", message.getRequestId(), RequestId::new),
-                WireField.number("snapshot.audit.revision", message.getRevision()));
+                WireField.number("snapshot.audit.revision", message.getRevision()),
+                message.getConfigurationUnchanged());
     }
 
     static void toWire(AuditInfo author, Origin.Builder message) {

@@ -86,6 +86,7 @@ public final class OriginCodec {
                             .setRequestId(request.value())
                             .setContent(result.content())
                             .setMinute(minute)
+                            .setCaller(result.caller())
                             .setDone(OutcomeCodec.toWire(result.done()));
                     result.response().ifPresent(response -> stored.setResponse(ByteString.copyFrom(response.bytes())));
                     message.addRequests(stored);
@@ -99,7 +100,8 @@ public final class OriginCodec {
             var result = new RequestCache.CachedResult(
                     request.getContent(),
                     OutcomeCodec.fromWire(request.getDone()),
-                    request.hasResponse() ? response(request.getResponse()) : Optional.empty());
+                    request.hasResponse() ? response(request.getResponse()) : Optional.empty(),
+                    request.getCaller());
             var id = WireField.parse("snapshot.requests.request_id", request.getRequestId(), RequestId::new);
             minutes.computeIfAbsent(
                             WireField.number("snapshot.requests.minute", request.getMinute()), _ -> new TreeMap<>())

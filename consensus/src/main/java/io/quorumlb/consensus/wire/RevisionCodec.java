@@ -37,6 +37,8 @@ final class RevisionCodec {
                 .setTimeMillis(revision.millis())
                 .setCause(WireEnums.REVISION_CAUSE.toWire(revision.cause()))
                 .setWrite(revision.write())
+                .setCaller(revision.caller())
+                .setEvicted(revision.evicted())
                 .addAllMadeSegments(delta.segments().created())
                 .addAllMadePools(delta.pools().created())
                 .addAllMadeMembers(delta.members().created())
@@ -65,6 +67,8 @@ final class RevisionCodec {
                 WireField.number("snapshot.revisions.time_millis", message.getTimeMillis()),
                 WireEnums.REVISION_CAUSE.fromWire("snapshot.revisions.cause", message.getCause()),
                 WireField.number("snapshot.revisions.write", message.getWrite()),
+                message.getCaller(),
+                WireField.number("snapshot.revisions.evicted", message.getEvicted()),
                 new ReverseDelta(
                         part(message.getSegmentsList(), ModelCodec::fromWire, message.getMadeSegmentsList()),
                         part(message.getPoolsList(), ModelCodec::fromWire, message.getMadePoolsList()),

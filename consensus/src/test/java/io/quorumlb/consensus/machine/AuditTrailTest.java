@@ -49,7 +49,7 @@ class AuditTrailTest {
     void aWriteLeavesOneRecordHoweverOftenItIsAsked() {
         apply(origin("a", 1_000).withAuthor(Optional.of(ANNA)));
         apply(origin("a", 2_000).withAuthor(Optional.of(ANNA)));
-        assertEquals(List.of(new WriteRecord(1, 1_000, ANNA, new RequestId("a"), 0)), records());
+        assertEquals(List.of(new WriteRecord(1, 1_000, ANNA, new RequestId("a"), 0, false)), records());
     }
 
     @Test

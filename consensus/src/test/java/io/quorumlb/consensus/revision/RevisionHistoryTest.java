@@ -8,12 +8,18 @@ import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.net.IpAddress;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class RevisionHistoryTest {
@@ -25,8 +31,17 @@ class RevisionHistoryTest {
 
     /** Describes some load balancers otherwise, or makes them. */
     private void change(int objects) {
+        history = history.with(next(new TreeMap<>(now.model().loadBalancers()), objects));
+    }
+
+    /** Also deletes the load balancers beyond that number. */
+    private void changeAs(String caller, int objects) {
+        Revision revision = next(new TreeMap<>(), objects).by(caller);
+        history = history.withFairEviction(revision, now);
+    }
+
+    private Revision next(SortedMap<Integer, LoadBalancer> owners, int objects) {
         Model model = now.model();
-        var owners = new TreeMap<>(model.loadBalancers());
         for (int id = 1; id <= objects; id++) {
             String description = "%255d".formatted(now.revision() + 1);
             owners.put(
@@ -43,8 +58,9 @@ class RevisionHistoryTest {
                 now.revision() + 1,
                 new Model(model.segments(), model.pools(), model.members(), model.listeners(), owners),
                 now.timers());
-        history = history.with(Revision.between(now, next, 0, Revision.Cause.WRITE, 0));
+        Revision revision = Revision.between(now, next, 0, Revision.Cause.WRITE, 0);
         now = next;
+        return revision;
     }
 
     @Test
@@ -86,5 +102,31 @@ class RevisionHistoryTest {
         change(1);
         assertEquals(3, history.revision(3).orElseThrow().number());
         assertEquals(2, history.configurations(now, 0).firstKey());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4500, 4", "80, 3000"})
+    void oneCallerEvictsOnlyItsOwnRevisions(int writes, int objectsMax) {
+        var random = new Random(writes);
+        SortedMap<Long, Configuration> truth = new TreeMap<>(Map.of(0L, now));
+        List<Long> others = new ArrayList<>();
+        for (int i = 0; i < writes; i++) {
+            if (i % (writes / 4) == 0) {
+                changeAs("other", now.model().loadBalancers().size() % 5 + 1);
+                others.add(now.revision());
+                truth.put(now.revision(), now);
+            }
+            changeAs("flood", random.nextInt(objectsMax));
+            truth.put(now.revision(), now);
+        }
+        assertTrue(history.retained().size() <= Math.min(RevisionHistory.COUNT_MAX, writes - 1));
+        assertTrue(history.bytes() <= RevisionHistory.BYTES_MAX);
+        assertEquals(history, RevisionHistory.of(history.revisions()));
+        assertEquals(Optional.empty(), history.revision(2));
+        SortedMap<Long, Configuration> known = history.configurations(now, 0);
+        known.forEach((number, configuration) -> assertEquals(truth.get(number), configuration));
+        for (long number : others) {
+            assertTrue(history.revision(number).isPresent() && known.containsKey(number - 1), "revision " + number);
+        }
     }
 }

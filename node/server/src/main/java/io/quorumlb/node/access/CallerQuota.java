@@ -37,13 +37,13 @@ final class CallerQuota {
 
     /** Acquires an amount for the caller. Returns false and acquires nothing if that would exceed a quota. */
     synchronized boolean tryAcquire(Caller caller, long amount) {
-        long held = byCaller.getOrDefault(callerKey(caller), 0L);
+        long held = byCaller.getOrDefault(caller.quotaKey(), 0L);
         // A caller's first acquisition is exempt from its quota, or large requests could never be served.
         boolean tooMuch = held > 0 && held + amount > callerLimit(caller.role());
         if (tooMuch || heldUpTo(caller.role()) + amount > roleLimit(caller.role())) {
             return false;
         }
-        byCaller.put(callerKey(caller), held + amount);
+        byCaller.put(caller.quotaKey(), held + amount);
         byRole.merge(caller.role(), amount, Long::sum);
         return true;
     }
@@ -64,7 +64,7 @@ final class CallerQuota {
 
     /** Releases an amount that the caller acquired. */
     synchronized void release(Caller caller, long amount) {
-        byCaller.computeIfPresent(callerKey(caller), (_, held) -> held > amount ? held - amount : null);
+        byCaller.computeIfPresent(caller.quotaKey(), (_, held) -> held > amount ? held - amount : null);
         byRole.merge(caller.role(), -amount, Long::sum);
         notifyAll();
     }
@@ -74,16 +74,5 @@ final class CallerQuota {
                 .filter(taken -> role.covers(taken.getKey()))
                 .mapToLong(Map.Entry::getValue)
                 .sum();
-    }
-
-    /**
-     * With open access all callers are administrators of the same name, so administrators are distinguished by address.
-     */
-    private static String callerKey(Caller caller) {
-        String address = caller.address();
-        int port = address.lastIndexOf(':');
-        return caller.role() == Role.ADMIN
-                ? caller.name() + " " + (port < 0 ? address : address.substring(0, port))
-                : caller.name();
     }
 }

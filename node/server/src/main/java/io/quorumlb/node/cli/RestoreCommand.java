@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -138,7 +139,8 @@ final class RestoreCommand implements NodeCommand {
         out.printf(
                 "Node %s will start with the state of cluster %s from %s, entry %d: %s.%n",
                 configuration.self(), header.cluster(), header.time(), header.entry(), StateSummary.of(state));
-        SnapshotSecrets.omitted(state)
+        Stream.concat(header.leftOut().stream(), SnapshotSecrets.omitted(state).stream())
+                .distinct()
                 .forEach(secret -> out.printf("  not in the backup, set it again once the cluster runs: %s%n", secret));
         if (state.model().pools().values().stream()
                 .anyMatch(pool -> pool.monitor().check().omittedSecret().isPresent())) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 
 /**
  * The recent changes of the committed state, by Raft log index. The log's thread writes; any number of readers follow
@@ -23,6 +24,12 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class ChangeJournal {
     private static final int ENTRIES_MAX = 4096;
     private static final int CHANGES_MAX = 65_536;
+
+    /**
+     * For this long, clients' writes evict an entry only by {@link #CHANGES_MAX}, which is more than one caller's share
+     * of the request IDs. So a caller that repeats a write cannot take a reconnecting watcher's position.
+     */
+    private static final long PROTECTED_MILLIS = 60_000;
 
     /**
      * The changes of one log entry.
@@ -55,6 +62,7 @@ public final class ChangeJournal {
         }
     }
 
+    private final LongSupplier clockMillis;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition appended = lock.newCondition();
     private final Deque<Entry> entries = new ArrayDeque<>();
@@ -63,8 +71,17 @@ public final class ChangeJournal {
     private long since;
     private int changes;
 
+    /** The entries that the cluster made itself. They are the large ones, such as generations. */
+    private int clusterEntries;
+
     /** Creates an empty journal. */
-    public ChangeJournal() {}
+    public ChangeJournal() {
+        this(System::currentTimeMillis);
+    }
+
+    ChangeJournal(LongSupplier clockMillis) {
+        this.clockMillis = clockMillis;
+    }
 
     /** Records the state after a log entry. */
     public void advanced(long at, ClusterState state) {
@@ -73,12 +90,13 @@ public final class ChangeJournal {
             if (at == index + 1) {
                 List<ClusterChange> found = ClusterChanges.between(last, state);
                 if (!found.isEmpty()) {
-                    append(new Entry(at, state.revision(), found, System.currentTimeMillis(), newWrite(last, state)));
+                    append(new Entry(at, state.revision(), found, clockMillis.getAsLong(), newWrite(last, state)));
                 }
             } else {
                 // A snapshot: the individual changes are unknown.
                 entries.clear();
                 changes = 0;
+                clusterEntries = 0;
                 since = at;
             }
             index = at;
@@ -99,8 +117,13 @@ public final class ChangeJournal {
     private void append(Entry entry) {
         entries.addLast(entry);
         changes += entry.changes().size();
-        while (entries.size() > ENTRIES_MAX || (changes > CHANGES_MAX && entries.size() > 1)) {
+        clusterEntries += entry.write().isEmpty() ? 1 : 0;
+        while (clusterEntries > ENTRIES_MAX
+                || (changes > CHANGES_MAX && entries.size() > 1)
+                || (entries.size() > ENTRIES_MAX
+                        && entry.appliedMillis() - entries.getFirst().appliedMillis() > PROTECTED_MILLIS)) {
             Entry oldest = entries.removeFirst();
+            clusterEntries -= oldest.write().isEmpty() ? 1 : 0;
             changes -= oldest.changes().size();
             since = oldest.index();
         }

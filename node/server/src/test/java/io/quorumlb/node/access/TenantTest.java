@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TenantTest {
     private static final String OBJECTS = """
             site {
-              segments {name: 'lan' prefix: '10.20.0.0/24' OWN}
+              segments {name: 'lan' prefix: '10.20.0.0/24' gateways {node: 'n1' address: '10.20.0.251'} OWN}
               pools {name: 'theirs' monitor {type: MONITOR_TYPE_HTTP path: '/' headers {key: 'Authorization' value: 'hunter2'}}}
               pools {name: 'ours' OWN}
               pools {name: 'source' OWN}
@@ -47,6 +47,14 @@ class TenantTest {
               members {pool: 'ours' name: 'm' segment: 'lan' address: '10.20.0.3:80' OWN}
               members {pool: 'ours' name: 'guest' segment: 'lan' address: '10.20.0.4:80'}
               members {pool: 'source' name: 'm' segment: 'lan' address: '10.20.0.5:80' OWN}
+              members {pool: 'source' name: 'off' segment: 'lan' address: '10.20.0.6:80' admin: ADMIN_STATE_DRAINED OWN}
+              pools {name: 'db' forwarding: FORWARDING_DIRECT monitor {type: MONITOR_TYPE_TCP}}
+              members {pool: 'db' name: 'm' segment: 'lan' address: '10.20.0.7:6379'}
+              members {pool: 'db' name: 'other' segment: 'lan' address: '10.20.0.8:6379'}
+              pools {name: 'shared' OWN}
+              members {pool: 'shared' name: 'm' segment: 'lan' address: '10.20.0.8:80' OWN}
+              pools {name: 'near' OWN}
+              members {pool: 'near' name: 'm' segment: 'lan' address: '10.20.0.7:80' static_mac: '02:00:00:00:00:07' OWN}
               load_balancers {name: 'theirs' vip: '198.51.100.1'}
               load_balancers {name: 'ours' vip: '198.51.100.2' OWN}
               listeners {name: 'guest' load_balancer: 'ours' protocol: PROTOCOL_UDP port: 53 pool: 'theirs'}
@@ -64,7 +72,7 @@ class TenantTest {
         site = new NodeWithRoles(directory);
         admin = site.as("admin").getChannel();
         tenant = site.node.api(site.nobody(), NodeWithRoles.TENANT_TOKEN).getChannel();
-        site.node.raiseFeatureLevel(2);
+        site.node.raiseFeatureLevel(3);
         write(admin, "Apply", OBJECTS);
     }
 
@@ -110,6 +118,15 @@ class TenantTest {
             CreateMember    | member {pool: 'ours' name: 'x' segment: 'lan' address: '10.20.0.9:80' static_mac: '02:00:00:00:00:01' OWN} | static MAC
             CreatePool | pool {name: 'x' forwarding: FORWARDING_TUNNEL monitor {type: MONITOR_TYPE_TCP} OWN} | tunnel
             CreateLoadBalancer | load_balancer {name: 'x' vip: '198.51.100.9' overflow {senders: '10.1.0.1'} OWN} | overflow
+            DrainMember     | pool: 'source' member: 'off' deadline_millis: 9000 final_action: DRAIN_ACTION_DELETE | members[mirror/off]
+            CreateMember    | member {pool: 'ours' name: 'x' segment: 'lan' address: '10.20.0.7:6379' OWN}   | belongs to members[db/m]
+            CreatePool      | pool {name: 'x' follow: 'shared' port: 6379 OWN}                 | belongs to members[db/other]
+            SetHealthMonitor | pool: 'near' monitor {type: MONITOR_TYPE_TCP port: 6379}        | belongs to members[db/m]
+            CreateListener  | listener { WEB vip: '198.51.100.9' pool: 'near' member_port: 6379 OWN}         | belongs to members[db/m]
+            CreateListener  | listener {name: 'x' protocol: PROTOCOL_TCP all_ports: true vip: '198.51.100.9' pool: 'near' OWN} | belongs to members[db/m]
+            CreateListener  | listener { WEB vip: '198.51.100.9' pool: 'spare' member_port: 6379 when_empty: EMPTY_POLICY_FALLBACK_POOL fallback_pool: 'near' OWN} | belongs to members[db/m]
+            DeleteMember    | pool: 'near' member: 'm'                                         | also applies to members[db/m]
+            DrainMember     | pool: 'near' member: 'm' deadline_millis: 9000 final_action: DRAIN_ACTION_DELETE | also applies to members[db/m]
             Undo            | revision: 1                                                      | requires role operator
             LinearizableRead | backup {}                                                       | requires role admin
             """)
@@ -150,6 +167,20 @@ class TenantTest {
         write(tenant, "CreatePool", "pool {name: 'lent' OWN}");
         write(admin, "SetLabels", "kind: OBJECT_KIND_POOL name: 'lent'");
         failed(Code.PERMISSION_DENIED, () -> write(tenant, "DeletePool", "name: 'lent'"));
+    }
+
+    @Test
+    void tenantMayShareAHostAndKeepsAnOverlapThatAnOperatorMade() {
+        write(tenant, "CreatePool", "pool {name: 'granted' OWN}");
+        write(
+                tenant,
+                "CreateMember",
+                "member {pool: 'granted' name: 'a' segment: 'lan' address: '10.20.0.8:8080' OWN}");
+        write(admin, "CreateMember", "member {pool: 'db' name: 'lent' segment: 'lan' address: '10.20.0.30:80'}");
+        write(admin, "CreateMember", "member {pool: 'granted' name: 'b' segment: 'lan' address: '10.20.0.30:80' OWN}");
+        write(tenant, "SetHealthMonitor", "pool: 'granted' monitor {type: MONITOR_TYPE_TCP port: 8081}");
+        write(tenant, "DrainMember", "pool: 'granted' member: 'b'");
+        write(tenant, "HoldMember", "pool: 'source' member: 'm' held_as: HELD_AS_UP duration_millis: 9000");
     }
 
     @Test

@@ -4,16 +4,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.machine.AuditInfo;
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.Origin;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.RequestId;
+import io.quorumlb.consensus.model.Role;
+import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.testing.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class ChangeJournalTest {
@@ -103,5 +112,30 @@ class ChangeJournalTest {
         assertTrue(page.complete());
         assertEquals(7, page.index());
         assertEquals(List.of(), page.entries());
+    }
+
+    @Test
+    void burstOfWritesKeepsAWatchersPositionForAMinute() throws InterruptedException {
+        var now = new AtomicLong();
+        var timed = new ChangeJournal(now::get);
+        var author = new AuditInfo(new Caller("otto", Role.OPERATOR, ""), "SetSlotFunction", "", new NodeId("n1"));
+        for (int i = 1; i <= 4_200; i++) {
+            if (i == 4_200) {
+                assertTrue(timed.after(1, NO_WAIT).entries().size() > 4_096);
+                now.set(61_000);
+            }
+            var origin = new Origin(
+                    new RequestId("r" + i),
+                    "",
+                    i * 60_000L,
+                    OptionalLong.empty(),
+                    OptionalLong.empty(),
+                    Optional.of(author));
+            var command = new Command.SetSlotFunction(List.of(SlotFunction.values()).get(i % 2));
+            state = StateMachine.apply(state, new Command.Requested(origin, command))
+                    .state();
+            timed.advanced(i, state);
+        }
+        assertEquals(4_200 - 4_096, timed.after(1, NO_WAIT).since());
     }
 }

@@ -63,6 +63,7 @@ record ConfigChange(PlanContext context, Command command, ClusterState after) {
 
     /** Returns a plan that commits the command only at the revision that it was simulated at. */
     WritePlan plan(Message.Builder response) {
-        return WritePlan.of(command, response.build()).validAt(context.cluster().revision());
+        return WritePlan.of(command, response.build())
+                .simulatedAt(context.cluster().revision());
     }
 }

@@ -7,9 +7,9 @@ import io.quorumlb.consensus.machine.Origin;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.api.write.EntrySize;
 import io.quorumlb.node.api.write.LinkChecks;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -48,14 +48,9 @@ record PlanContext(NodeState state, Origin origin, boolean dryRun, MonotonicTime
             throw ApiErrors.rejected(rejection);
         }
         LinkChecks.require(state, command, result.state().model());
-        int bytes = EntryCodec.toWire(command).getSerializedSize();
-        if (bytes > EntryCodec.ENTRY_BYTES_MAX) {
-            throw ApiErrors.rejected(new Outcome.Rejected(
-                    Outcome.Cause.LIMIT,
-                    "site",
-                    "the change has %d bytes, the limit is %d: split it into several writes"
-                            .formatted(bytes, EntryCodec.ENTRY_BYTES_MAX)));
-        }
+        EntrySize.check(command, "site").ifPresent(rejection -> {
+            throw ApiErrors.rejected(rejection);
+        });
         return new ConfigChange(this, command, result.state());
     }
 }

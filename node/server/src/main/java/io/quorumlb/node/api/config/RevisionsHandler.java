@@ -44,7 +44,7 @@ public final class RevisionsHandler {
         }
         Commands.requireRevision("before_revision", request.getBeforeRevision());
         Commands.requireRevision("revision", request.getRevision());
-        List<Revision> retained = cluster.revisions().revisions();
+        List<Revision> retained = cluster.revisions().retained();
         var response = ListRevisionsResponse.newBuilder()
                 .setPresentRevision(cluster.revision())
                 .setOldestRevision(retained.isEmpty() ? 0 : retained.getFirst().number());
@@ -106,12 +106,17 @@ public final class RevisionsHandler {
 
     /** Returns the error for a revision that is too old or does not exist yet. */
     static io.grpc.StatusRuntimeException unknownRevision(ClusterState cluster, long number) {
-        List<Revision> retained = cluster.revisions().revisions();
+        List<Revision> retained = cluster.revisions().retained();
         if (number > cluster.revision()) {
             return ApiErrors.notFound(
                     "revision",
                     "revision %d does not exist: the configuration is at revision %d"
                             .formatted(number, cluster.revision()));
+        }
+        if (!retained.isEmpty() && number > retained.getFirst().number()) {
+            return ApiErrors.revisionTooOld(
+                    "revision %d is too old: its caller's newer revisions have evicted it; list the retained ones"
+                            .formatted(number));
         }
         return ApiErrors.revisionTooOld(
                 retained.isEmpty()

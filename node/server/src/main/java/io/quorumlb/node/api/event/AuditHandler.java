@@ -110,14 +110,15 @@ public final class AuditHandler {
 
     /** Beyond the revision history, a write created none if the write before it ended with the same revision. */
     private static boolean createdNoRevision(ClusterState cluster, AuditRecord record) {
-        return cluster.revisions()
-                .revision(record.getRevision())
-                .map(revision -> revision.write() != record.getSequence())
-                .or(() -> cluster.requests()
-                        .audit()
-                        .record(record.getSequence() - 1)
-                        .map(before -> before.revision() == record.getRevision()))
-                .orElse(record.getRevision() == 0);
+        return record.getConfigurationUnchanged()
+                || cluster.revisions()
+                        .revision(record.getRevision())
+                        .map(revision -> revision.write() != record.getSequence())
+                        .or(() -> cluster.requests()
+                                .audit()
+                                .record(record.getSequence() - 1)
+                                .map(before -> before.revision() == record.getRevision()))
+                        .orElse(record.getRevision() == 0);
     }
 
     private static Predicate<Entry> filter(ListAuditRecordsRequest request) {

@@ -10,8 +10,10 @@ import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.Origin;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.machine.RequestCache;
+import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.StoredResponse;
 import io.quorumlb.consensus.model.RequestId;
+import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.OriginCodec;
 import io.quorumlb.node.api.call.ReadConsistency;
 import io.quorumlb.node.api.error.ApiErrors;
@@ -38,6 +40,9 @@ public final class WriteExecutor {
     private static final int REQUESTS_SINCE = 2;
 
     private static final Command EMPTY_BATCH = new Command.Batch(List.of());
+
+    /** The size up to which a write that this node would reject is proposed, if no leader confirms the rejection. */
+    private static final int UNCONFIRMED_BYTES_MAX = 4_096;
 
     private final StateWatch watch;
     private final ReadConsistency reads;
@@ -91,7 +96,7 @@ public final class WriteExecutor {
             }
             String levelOne = levelOneDigest.orElseGet(() -> OriginCodec.content(plan.command()));
             Command.Requested entry = entry(plan, origin, levelOne);
-            switch (writes.propose(entry)) {
+            switch (plan.simulated() ? writes.propose(entry) : checkAndPropose(entry)) {
                 case Outcome.Done done -> {
                     return response(method, origin, done, Optional.of(plan));
                 }
@@ -138,6 +143,40 @@ public final class WriteExecutor {
         if (writes.propose(entry(WritePlan.of(command), origin, origin.content()))
                 instanceof Outcome.Rejected rejection) {
             throw ApiErrors.rejected(rejection);
+        }
+    }
+
+    /**
+     * Applies a write to this node's state first, so that one that breaks a limit or any other rule stays out of the
+     * Raft log. A rejection stands once it has been repeated behind a read barrier.
+     */
+    private Outcome checkAndPropose(Command.Requested entry) throws InterruptedException {
+        Optional<Outcome.Rejected> rejection = predictRejection(entry);
+        if (rejection.isPresent() && tryCatchUp()) {
+            rejection = predictRejection(entry);
+        } else if (rejection.isPresent()) {
+            if (EntrySize.of(entry.command()) > UNCONFIRMED_BYTES_MAX) {
+                throw ApiErrors.unconfirmed(ApiErrors.rejected(rejection.get()));
+            }
+            // The proposal waits for an election, and can be relayed by a peer.
+            rejection = Optional.empty();
+        }
+        return rejection.isPresent() ? rejection.get() : writes.propose(entry);
+    }
+
+    private Optional<Outcome.Rejected> predictRejection(Command.Requested entry) {
+        ClusterState cluster = watch.current().cluster();
+        // The leader rejects an entry above the feature level before it appends it.
+        return FeatureLevels.unmetLevel(entry, cluster.featureLevel()).isPresent()
+                ? Optional.empty()
+                : StateMachine.predictRejection(cluster, entry).or(() -> EntrySize.check(entry.command(), "request"));
+    }
+
+    private boolean tryCatchUp() throws InterruptedException {
+        try {
+            return catchUp();
+        } catch (StatusRuntimeException _) {
+            return false;
         }
     }
 

@@ -17,29 +17,39 @@ import java.util.OptionalLong;
  * @param objectBasis the revision of the command's target object; if present, only writes to that object invalidate the
  *     plan
  * @param object the changed objects, for the audit record; empty if the request names them
+ * @param simulated true if the planner has applied the command, with its caller, to the state of the basis
  */
 public record WritePlan(
-        Command command, Optional<Message> response, OptionalLong basis, OptionalLong objectBasis, String object) {
+        Command command,
+        Optional<Message> response,
+        OptionalLong basis,
+        OptionalLong objectBasis,
+        String object,
+        boolean simulated) {
     public static WritePlan of(Command command) {
-        return new WritePlan(command, Optional.empty(), OptionalLong.empty(), OptionalLong.empty(), "");
+        return new WritePlan(command, Optional.empty(), OptionalLong.empty(), OptionalLong.empty(), "", false);
     }
 
     public static WritePlan of(Command command, Message response) {
-        return new WritePlan(command, Optional.of(response), OptionalLong.empty(), OptionalLong.empty(), "");
+        return new WritePlan(command, Optional.of(response), OptionalLong.empty(), OptionalLong.empty(), "", false);
     }
 
     public WritePlan validAt(long revision) {
-        return new WritePlan(command, response, OptionalLong.of(revision), objectBasis, object);
+        return new WritePlan(command, response, OptionalLong.of(revision), objectBasis, object, simulated);
+    }
+
+    public WritePlan simulatedAt(long revision) {
+        return new WritePlan(command, response, OptionalLong.of(revision), objectBasis, object, true);
     }
 
     public WritePlan withObjects(String objects) {
-        return new WritePlan(command, response, basis, objectBasis, objects);
+        return new WritePlan(command, response, basis, objectBasis, objects, simulated);
     }
 
     /** Narrows the basis to the command's target object, so that writes to other objects do not force a new plan. */
     public WritePlan validWhileUnchanged(ConfigObject target) {
         return new WritePlan(
-                command, response, basis, OptionalLong.of(target.meta().revision()), object);
+                command, response, basis, OptionalLong.of(target.meta().revision()), object, simulated);
     }
 
     /** Returns the origin with this plan's precondition, unless the caller has set one of the same kind. */
