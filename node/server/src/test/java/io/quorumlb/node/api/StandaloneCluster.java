@@ -78,7 +78,7 @@ final class StandaloneCluster implements AutoCloseable {
     }
 
     Site exported() {
-        return api().export(ExportRequest.getDefaultInstance()).getSite();
+        return api().export(ExportRequest.newBuilder().setIncludeSecrets(true).build()).getSite();
     }
 
     long revision() {
