@@ -31,7 +31,7 @@ public final class Export implements SessionCommand {
                 stub -> {
                     ExportResponse response = stub.export(ExportRequest.newBuilder()
                             .setLabelSelector(selection.selector())
-.setIncludeSecrets(true)
+                            .setIncludeSecrets(true)
                             .build());
                     return response.getSite().toBuilder()
                             .setRevision(response.getRevision())

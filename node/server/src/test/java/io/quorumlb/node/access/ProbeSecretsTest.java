@@ -99,10 +99,16 @@ class ProbeSecretsTest {
         current.forEach((method, request) -> {
             assertMasked(call(viewer, method, request + " include_secrets: true"));
             assertMasked(call(operator, method, request));
-            assertTrue(call(operator, method, request + " include_secrets: true").toString().contains("s3cret-new"), method);
+            assertTrue(
+                    call(operator, method, request + " include_secrets: true")
+                            .toString()
+                            .contains("s3cret-new"),
+                    method);
         });
         assertMasked(call(operator, "LinearizableRead", "export {}"));
-        assertTrue(call(operator, "LinearizableRead", "export { include_secrets: true }").toString().contains("s3cret-new"));
+        assertTrue(call(operator, "LinearizableRead", "export { include_secrets: true }")
+                .toString()
+                .contains("s3cret-new"));
         Map<String, String> history = Map.of(
                 "ListChanges", "after_index: 0",
                 "ListRevisions", "",

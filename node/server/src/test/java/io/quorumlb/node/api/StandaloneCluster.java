@@ -78,7 +78,8 @@ final class StandaloneCluster implements AutoCloseable {
     }
 
     Site exported() {
-        return api().export(ExportRequest.newBuilder().setIncludeSecrets(true).build()).getSite();
+        return api().export(ExportRequest.newBuilder().setIncludeSecrets(true).build())
+                .getSite();
     }
 
     long revision() {

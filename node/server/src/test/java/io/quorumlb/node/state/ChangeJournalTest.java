@@ -131,7 +131,8 @@ class ChangeJournalTest {
                     OptionalLong.empty(),
                     OptionalLong.empty(),
                     Optional.of(author));
-            var command = new Command.SetSlotFunction(List.of(SlotFunction.values()).get(i % 2));
+            var command =
+                    new Command.SetSlotFunction(List.of(SlotFunction.values()).get(i % 2));
             state = StateMachine.apply(state, new Command.Requested(origin, command))
                     .state();
             timed.advanced(i, state);

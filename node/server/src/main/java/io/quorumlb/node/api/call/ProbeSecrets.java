@@ -38,7 +38,9 @@ public final class ProbeSecrets {
         boolean viewer = CallContext.author()
                 .filter(author -> !author.caller().role().covers(Role.OPERATOR))
                 .isPresent();
-        return (viewer || !asksForSecrets(request)) && response instanceof Message message ? (A) masked(message) : response;
+        return (viewer || !asksForSecrets(request)) && response instanceof Message message
+                ? (A) masked(message)
+                : response;
     }
 
     private static boolean asksForSecrets(Object request) {

@@ -41,8 +41,8 @@ public final class WriteExecutor {
 
     private static final Command EMPTY_BATCH = new Command.Batch(List.of());
 
-    /** The size up to which a write that this node would reject is proposed, if no leader confirms the rejection. */
-    private static final int UNCONFIRMED_BYTES_MAX = 4_096;
+    /** The size up to which it does no harm if the Raft log rejects a write. */
+    private static final int SMALL_BYTES_MAX = 4_096;
 
     private final StateWatch watch;
     private final ReadConsistency reads;
@@ -147,15 +147,15 @@ public final class WriteExecutor {
     }
 
     /**
-     * Applies a write to this node's state first, so that one that breaks a limit or any other rule stays out of the
-     * Raft log. A rejection stands once it has been repeated behind a read barrier.
+     * Applies a write to this node's state first, so that one that breaks a limit stays out of the Raft log, as does a
+     * large one that breaks any rule. A rejection stands once it has been repeated behind a read barrier.
      */
     private Outcome checkAndPropose(Command.Requested entry) throws InterruptedException {
         Optional<Outcome.Rejected> rejection = predictRejection(entry);
         if (rejection.isPresent() && tryCatchUp()) {
             rejection = predictRejection(entry);
         } else if (rejection.isPresent()) {
-            if (EntrySize.of(entry.command()) > UNCONFIRMED_BYTES_MAX) {
+            if (isLarge(entry)) {
                 throw ApiErrors.unconfirmed(ApiErrors.rejected(rejection.get()));
             }
             // The proposal waits for an election, and can be relayed by a peer.
@@ -169,7 +169,15 @@ public final class WriteExecutor {
         // The leader rejects an entry above the feature level before it appends it.
         return FeatureLevels.unmetLevel(entry, cluster.featureLevel()).isPresent()
                 ? Optional.empty()
-                : StateMachine.predictRejection(cluster, entry).or(() -> EntrySize.check(entry.command(), "request"));
+                : StateMachine.predictRejection(cluster, entry)
+                        // The other causes can result from this node's lag, which the leader resolves without a barrier.
+                        .filter(rejection -> rejection.cause() == Outcome.Cause.LIMIT
+                                || isLarge(entry))
+                        .or(() -> EntrySize.check(entry.command(), "request"));
+    }
+
+    private static boolean isLarge(Command.Requested entry) {
+        return EntrySize.of(entry.command()) > SMALL_BYTES_MAX;
     }
 
     private boolean tryCatchUp() throws InterruptedException {
