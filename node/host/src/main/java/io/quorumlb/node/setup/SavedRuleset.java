@@ -142,21 +142,4 @@ public record SavedRuleset(String text, List<Copy> copies) {
     public void writeTo(OutputStream out) throws IOException {
         out.write(text.getBytes(StandardCharsets.ISO_8859_1));
     }
-
-    /**
-     * Loads the text with {@code nft}, in one transaction.
-     *
-     * @throws IOException with the output of nft if that fails
-     */
-    public void load() throws IOException, InterruptedException {
-        Process nft =
-                new ProcessBuilder("nft", "-f", "-").redirectErrorStream(true).start();
-        try (OutputStream in = nft.getOutputStream()) {
-            writeTo(in);
-        }
-        String output = new String(nft.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (nft.waitFor() != 0) {
-            throw new IOException("nft rejected the ruleset: " + output.strip());
-        }
-    }
 }

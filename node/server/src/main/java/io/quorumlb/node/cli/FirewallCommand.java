@@ -2,6 +2,8 @@ package io.quorumlb.node.cli;
 
 import io.quorumlb.node.setup.SavedRuleset;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,7 +38,7 @@ final class FirewallCommand implements NodeCommand {
         } else if (ruleset.copies().isEmpty()) {
             environment.out().printf("%s has no table of quorumlb; nothing was loaded.%n", file);
         } else {
-            ruleset.load();
+            load(ruleset);
             ruleset.copies()
                     .forEach(copy -> environment
                             .out()
@@ -45,5 +47,18 @@ final class FirewallCommand implements NodeCommand {
                                     copy.table(), copy.file()));
         }
         return ExitCode.OK;
+    }
+
+    /** Only nft can parse its language. It loads the whole text in one transaction. */
+    private static void load(SavedRuleset ruleset) throws IOException, InterruptedException {
+        Process nft =
+                new ProcessBuilder("nft", "-f", "-").redirectErrorStream(true).start();
+        try (OutputStream in = nft.getOutputStream()) {
+            ruleset.writeTo(in);
+        }
+        String output = new String(nft.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (nft.waitFor() != 0) {
+            throw new IOException("nft rejected the ruleset: " + output.strip());
+        }
     }
 }

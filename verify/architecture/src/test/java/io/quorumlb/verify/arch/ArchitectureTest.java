@@ -121,14 +121,16 @@ class ArchitectureTest {
     }
 
     @Test
-    void foreignMemoryOnlyInLinuxAndProcessesOnlyInSystemctl() {
+    void foreignMemoryOnlyInLinuxAndProcessesOnlyInCommands() {
+        // A running controller uses neither.
+        List<String> starters = List.of("io.quorumlb.node.setup.Systemctl", "io.quorumlb.node.cli.FirewallCommand");
         assertNone(
-                "only the linux package uses foreign memory, and only Systemctl starts processes",
+                "only the linux package uses foreign memory, and only Systemctl and FirewallCommand start processes",
                 ProductClasses.classes().stream()
                         .flatMap(type -> ProductClasses.targets(type)
                                 .map(JavaClass::getName)
                                 .filter(name -> (name.startsWith("java.lang.ProcessBuilder")
-                                                && !type.getName().equals("io.quorumlb.node.setup.Systemctl"))
+                                                && !starters.contains(type.getName()))
                                         || (name.startsWith("java.lang.foreign.")
                                                 && !ProductClasses.packageOf(type)
                                                         .equals("linux")))
