@@ -8,6 +8,8 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -27,6 +29,13 @@ public final class PacketSocket implements Pollable, AutoCloseable {
     private static final int FILTER_BYTES = 8;
     private static final int FPROG_BYTES = 16;
     private static final int FRAME_BYTES_MAX = 2048;
+    private static final int LOAD_WORD = 0x20;
+    private static final int LOAD_BYTE = 0x30;
+    private static final int JUMP_IF_EQUAL = 0x15;
+    private static final int RETURN = 0x06;
+    private static final int SKF_AD_PKTTYPE = -0x1000 + 4;
+    private static final int SKF_AD_IFINDEX = -0x1000 + 8;
+    private static final int PACKET_OTHERHOST = 3;
 
     private final int socket;
     private final Arena arena = Arena.ofConfined();
@@ -69,18 +78,15 @@ public final class PacketSocket implements Pollable, AutoCloseable {
         // Protocol 0: nothing is received before the filter is attached.
         int socket = Libc.socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
         try (Arena arena = Arena.ofConfined()) {
-            Optional<MemorySegment> filter = switch (kind) {
-                case ARP -> Optional.empty();
-                case NEIGHBOUR_ADVERTISEMENT -> Optional.of(twoBytes(arena, 20, 58, 54, 136));
-                case ECHO_REPLY -> Optional.of(twoBytes(arena, 23, 1, 34, 0));
-                case ECHO_REPLY_V6 -> Optional.of(twoBytes(arena, 20, 58, 54, 129));
+            List<Condition> conditions = switch (kind) {
+                case ARP -> onLink(interfaceIndex);
+                case NEIGHBOUR_ADVERTISEMENT -> onLink(interfaceIndex, octet(20, 58), octet(54, 136));
+                case ECHO_REPLY -> List.of(octet(23, 1), octet(34, 0));
+                case ECHO_REPLY_V6 -> List.of(octet(20, 58), octet(54, 129));
                 case MARK_PROBE, MARK_PROBE_V6 ->
-                    Optional.of(
-                            twoBytes(arena, 0, SlotMarkProbe.DESTINATION >>> 8, 1, SlotMarkProbe.DESTINATION & 0xff));
+                    List.of(octet(0, SlotMarkProbe.DESTINATION >>> 8), octet(1, SlotMarkProbe.DESTINATION & 0xff));
             };
-            if (filter.isPresent()) {
-                Libc.setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, filter.get());
-            }
+            Libc.setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, filter(arena, conditions));
             enlargeBuffer(socket, arena);
             MemorySegment address = arena.allocate(SOCKADDR_LL_BYTES, 4);
             address.set(JAVA_SHORT_UNALIGNED, 0, (short) AF_PACKET);
@@ -103,16 +109,34 @@ public final class PacketSocket implements Pollable, AutoCloseable {
         }
     }
 
-    /** Builds a classic BPF filter (linux/filter.h) for two bytes of a frame, such as IP protocol and ICMP type. */
-    private static MemorySegment twoBytes(Arena arena, int firstAt, int first, int secondAt, int second) {
-        int[][] program = {
-            {0x30, 0, 0, firstAt},
-            {0x15, 0, 3, first},
-            {0x30, 0, 0, secondAt},
-            {0x15, 0, 1, second},
-            {0x06, 0, 0, FRAME_BYTES_MAX},
-            {0x06, 0, 0, 0}
-        };
+    /** A value that a classic BPF instruction loads, and the value that it must or must not equal. */
+    private record Condition(int load, int offset, int value, boolean equal) {}
+
+    private static Condition octet(int offset, int value) {
+        return new Condition(LOAD_BYTE, offset, value, true);
+    }
+
+    /** The kernel also delivers the frames of VLANs: as those of their VLAN interface, or else of another host. */
+    private static List<Condition> onLink(int interfaceIndex, Condition... others) {
+        List<Condition> conditions = new ArrayList<>(List.of(others));
+        conditions.add(new Condition(LOAD_WORD, SKF_AD_IFINDEX, interfaceIndex, true));
+        conditions.add(new Condition(LOAD_WORD, SKF_AD_PKTTYPE, PACKET_OTHERHOST, false));
+        return conditions;
+    }
+
+    /** Builds a classic BPF filter (linux/filter.h) that accepts the frames that meet all conditions. */
+    private static MemorySegment filter(Arena arena, List<Condition> conditions) {
+        int[][] program = new int[2 * conditions.size() + 2][];
+        int next = 0;
+        for (Condition condition : conditions) {
+            int toDrop = program.length - next - 3;
+            program[next++] = new int[] {condition.load(), 0, 0, condition.offset()};
+            program[next++] = new int[] {
+                JUMP_IF_EQUAL, condition.equal() ? 0 : toDrop, condition.equal() ? toDrop : 0, condition.value()
+            };
+        }
+        program[next++] = new int[] {RETURN, 0, 0, FRAME_BYTES_MAX};
+        program[next] = new int[] {RETURN, 0, 0, 0};
         MemorySegment filters = arena.allocate((long) FILTER_BYTES * program.length, 8);
         for (int i = 0; i < program.length; i++) {
             long at = (long) FILTER_BYTES * i;

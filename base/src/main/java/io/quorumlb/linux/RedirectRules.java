@@ -27,6 +27,7 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd) {
     private static final int ETH_P_ALL = 0x0003;
     private static final int ETH_P_IP = 0x0800;
     private static final int ETH_P_ARP = 0x0806;
+    private static final int ETH_P_8021Q = 0x8100;
     private static final int ETH_P_IPV6 = 0x86dd;
     private static final int ETH_P_NSH = 0x894f;
 
@@ -40,11 +41,20 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd) {
     private static final Chain NSH_IN = new Chain(Hook.INGRESS, 7406, ETH_P_NSH);
     private static final Chain FROM_SWITCH = new Chain(Hook.INGRESS, 7400, ETH_P_ALL);
 
-    /** The chains on the shared interface. */
-    static final List<Chain> CHAINS = List.of(IPV4_IN, IPV6_IN, ARP_IN, ALL_OUT, IPV6_OUT, ARP_OUT, NSH_IN);
+    /** The chain of the {@link VlanGuard}. Its verdict is final, so it follows the filters of other programs. */
+    static final Chain VLAN_GUARD = new Chain(Hook.INGRESS, 65_000, ETH_P_8021Q);
+
+    private static final Chain PRIORITY_TAGGED_IN = new Chain(Hook.INGRESS, 65_001, ETH_P_8021Q);
+
+    /** The u32 chains on the shared interface. */
+    static final List<Chain> CHAINS =
+            List.of(IPV4_IN, IPV6_IN, ARP_IN, ALL_OUT, IPV6_OUT, ARP_OUT, NSH_IN, PRIORITY_TAGGED_IN);
 
     private static final int ETH_DESTINATION = -14;
     private static final int ETH_SOURCE = -8;
+    /** The word that ends with the EtherType. */
+    private static final int ETH_TYPE = -4;
+
     private static final Match MULTICAST = new Match(ETH_DESTINATION, 0x0100_0000, 0x0100_0000);
     /** Next header 58 (ICMPv6) and type 135. */
     private static final List<Match> SOLICITATION =
@@ -111,6 +121,28 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd) {
                         new Mirred(hostEnd.index(), Hook.EGRESS, false)),
                 // The host as a client or member of a VIP that its own switch serves.
                 act(ALL_OUT, 1, toUs, new Mirred(hostEnd.index(), Hook.EGRESS, false)));
+    }
+
+    /**
+     * Returns the filters that treat frames with an 802.1p priority tag like untagged ones, by repeating the ingress
+     * filters of {@link #base} for the inner EtherType. They need the {@link VlanGuard}. The switch removes the tag.
+     */
+    List<U32Filter> priorityTagged() {
+        List<U32Filter> filters = new ArrayList<>();
+        for (U32Filter filter : base()) {
+            if (filter.chain().hook() == Hook.INGRESS) {
+                List<Match> keys = new ArrayList<>(filter.keys());
+                keys.add(new Match(ETH_TYPE, filter.chain().protocol(), 0xffff));
+                filters.add(new U32Filter(
+                        PRIORITY_TAGGED_IN,
+                        filters.size() + 1,
+                        keys,
+                        filter.inputDevice(),
+                        filter.jump(),
+                        filter.action()));
+            }
+        }
+        return filters;
     }
 
     /** Returns the filters on the veth's host end. The host gets a copy of the switch's announcements. */

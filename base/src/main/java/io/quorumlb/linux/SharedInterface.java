@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -36,6 +37,8 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
     private static final Duration BUSY_PAUSE = Duration.ofMillis(20);
     private static final int BUSY_ATTEMPTS = 100;
     private static final ReentrantLock CHANGING = new ReentrantLock();
+    /** Cleared once the kernel has turned out to lack cls_bpf. Priority-tagged frames then stay with the host. */
+    private static final AtomicBoolean GUARD_SUPPORTED = new AtomicBoolean(true);
 
     /**
      * The filters as read from the kernel.
@@ -141,7 +144,8 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
             return Redirects.broken("%s is down".formatted(hostEnd));
         }
         var rules = new RedirectRules(device.requireMac(), device.index(), end);
-        List<U32Filter> found = filters(own(device));
+        TrafficControl.Filters all = new TrafficControl(device).filters();
+        List<U32Filter> found = filters(own(all));
         Set<U32Filter> present = new HashSet<>(found);
         if (!present.containsAll(rules.base())
                 || !filters(new TrafficControl(end).filters().own()).equals(rules.fromSwitch())) {
@@ -152,7 +156,12 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         addresses.removeIf(address -> !present.containsAll(rules.of(address)));
         Set<IpAddress> joined = MulticastGroups.joined(name);
         addresses.removeIf(address -> address instanceof Ipv6Address ipv6 && !joined.contains(group(ipv6)));
-        boolean exact = found.size() == desired(rules, addresses).size()
+        // An earlier release has left no filters for tagged frames, which must not count as an outage.
+        boolean guarded = all.guards().contains(RedirectRules.VLAN_GUARD);
+        Set<U32Filter> desired = desired(rules, addresses, guarded);
+        boolean exact = (guarded || !GUARD_SUPPORTED.get())
+                && found.size() == desired.size()
+                && present.containsAll(desired)
                 && !MulticastGroups.hasOtherOwn(name, groups(addresses));
         return new Redirects(addresses, exact, "");
     }
@@ -174,8 +183,10 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
             var _ = converge(onEnd, onEnd.filters().own(), new LinkedHashSet<>(rules.fromSwitch()));
             var control = new TrafficControl(device);
             ensureQdisc(control);
+            boolean guarded = control.addGuard(RedirectRules.VLAN_GUARD);
+            GUARD_SUPPORTED.set(guarded);
             for (int pass = 0; pass < PASSES; pass++) {
-                if (!converge(control, own(device), desired(rules, safe))) {
+                if (!converge(control, own(device), desired(rules, safe, guarded))) {
                     break;
                 }
             }
@@ -266,6 +277,9 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         for (Chain chain : used) {
             control.delete(chain, 0);
         }
+        for (Chain chain : control.filters().guards()) {
+            control.deleteGuard(chain);
+        }
     }
 
     /** The kernel releases a deleted jump's reference to its table after an RCU grace period. */
@@ -290,13 +304,15 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         return device.isPresent() && !own(device.get()).isEmpty();
     }
 
-    /** The kernel lists a u32 filter under both hooks if another program uses its preference in the other one. */
     private static List<Installed> own(NetworkDevice device) throws LinuxException {
-        return new TrafficControl(device)
-                .filters().own().stream()
-                        .filter(found ->
-                                RedirectRules.CHAINS.contains(found.filter().chain()))
-                        .toList();
+        return own(new TrafficControl(device).filters());
+    }
+
+    /** The kernel lists a u32 filter under both hooks if another program uses its preference in the other one. */
+    private static List<Installed> own(TrafficControl.Filters all) {
+        return all.own().stream()
+                .filter(found -> RedirectRules.CHAINS.contains(found.filter().chain()))
+                .toList();
     }
 
     private static List<U32Filter> filters(List<Installed> installed) {
@@ -309,8 +325,9 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         return addresses;
     }
 
-    private static Set<U32Filter> desired(RedirectRules rules, SortedSet<IpAddress> addresses) {
+    private static Set<U32Filter> desired(RedirectRules rules, SortedSet<IpAddress> addresses, boolean guarded) {
         Set<U32Filter> desired = new LinkedHashSet<>(rules.base());
+        desired.addAll(guarded ? rules.priorityTagged() : List.of());
         addresses.forEach(address -> desired.addAll(rules.of(address)));
         return desired;
     }

@@ -65,9 +65,10 @@ record TrafficControl(NetworkDevice device) {
     /**
      * The filters of an interface.
      *
+     * @param guards the chains that hold a {@link VlanGuard}
      * @param foreign the chains that hold a filter of another program, once per filter
      */
-    record Filters(List<Installed> own, List<Chain> foreign) {}
+    record Filters(List<Installed> own, List<Chain> guards, List<Chain> foreign) {}
 
     /** Returns the kind of the qdisc at the ingress hook, {@code clsact} or {@code ingress}; empty if there is none. */
     Optional<String> qdisc() throws LinuxException {
@@ -87,13 +88,15 @@ record TrafficControl(NetworkDevice device) {
     /** Reads the filters of both hooks. */
     Filters filters() throws LinuxException {
         List<Installed> own = new ArrayList<>();
+        List<Chain> guards = new ArrayList<>();
         List<Chain> foreign = new ArrayList<>();
         for (Hook hook : Hook.values()) {
             Filters found = parse(hook, dump(hook));
             own.addAll(found.own());
+            guards.addAll(found.guards());
             foreign.addAll(found.foreign());
         }
-        return new Filters(own, foreign);
+        return new Filters(own, guards, foreign);
     }
 
     /** Returns the number of filters, tables and classifiers of both hooks, without parsing them. */
@@ -110,6 +113,7 @@ record TrafficControl(NetworkDevice device) {
     /** Parses the kernel's list of the filters of one hook. */
     static Filters parse(Hook hook, List<MemorySegment> messages) {
         List<Installed> own = new ArrayList<>();
+        List<Chain> guards = new ArrayList<>();
         List<Chain> foreign = new ArrayList<>();
         for (MemorySegment message : messages) {
             var attributes = NetlinkAttributes.of(message, TCMSG_BYTES);
@@ -124,11 +128,13 @@ record TrafficControl(NetworkDevice device) {
             NetlinkAttributes options = attributes.nested(TCA_OPTIONS);
             if (u32 && options.number(TCA_U32_CLASSID) == OWNER) {
                 own.add(new Installed(parse(chain, handle, options), handle));
+            } else if (handle == VlanGuard.HANDLE && attributes.text(TCA_KIND).equals(VlanGuard.KIND)) {
+                guards.add(chain);
             } else {
                 foreign.add(chain);
             }
         }
-        return new Filters(own, foreign);
+        return new Filters(own, guards, foreign);
     }
 
     private static U32Filter parse(Chain chain, int handle, NetlinkAttributes options) {
@@ -179,6 +185,28 @@ record TrafficControl(NetworkDevice device) {
                         () -> batch.attribute(TCA_U32_DIVISOR, U32Filter.BUCKETS)
                                 .attribute(TCA_U32_FLAGS, TCA_CLS_FLAGS_SKIP_HW))
                 .executeUnless(Errno.EEXIST, describe("adding a u32 hash table", chain));
+    }
+
+    /** Adds a {@link VlanGuard}. Returns false if the kernel lacks its classifier. */
+    boolean addGuard(Chain chain) throws LinuxException {
+        NetlinkBatch batch = create(RTM_NEWTFILTER, VlanGuard.HANDLE, parent(chain.hook()), info(chain));
+        batch.attribute(TCA_KIND, VlanGuard.KIND).nested(TCA_OPTIONS, () -> VlanGuard.addOptions(batch));
+        try {
+            batch.executeUnless(Errno.EEXIST, describe("adding a tc filter", chain));
+            return true;
+        } catch (LinuxException e) {
+            if (e.errno() != Errno.ENOENT) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /** Deletes a {@link VlanGuard}, unless it is gone. */
+    void deleteGuard(Chain chain) throws LinuxException {
+        request(RTM_DELTFILTER, NetlinkBatch.NLM_F_ACK, VlanGuard.HANDLE, parent(chain.hook()), info(chain))
+                .attribute(TCA_KIND, VlanGuard.KIND)
+                .executeUnless(Errno.ENOENT, describe("deleting a tc filter", chain));
     }
 
     void add(U32Filter filter) throws LinuxException {
