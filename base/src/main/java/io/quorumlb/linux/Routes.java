@@ -3,6 +3,7 @@ package io.quorumlb.linux;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,20 +30,38 @@ public final class Routes {
     /** Flags of reject routes and local routes. */
     private static final long RTF_REJECT_LOCAL = 0x8000_0200L;
 
+    private static final int ROW_BYTES_MAX = 160;
+    private static final Path IPV4_TABLE = Path.of("/proc/net/route");
+    private static final Path IPV6_TABLE = Path.of("/proc/net/ipv6_route");
     private static final Pattern BLANKS = Pattern.compile("\\s+");
 
     private Routes() {}
 
     /** Returns the routes of both address families. */
     public static List<Route> read() throws IOException {
-        return Stream.concat(
-                        parse(content(Path.of("/proc/net/route")), Routes::ipv4).stream(),
-                        parse(content(Path.of("/proc/net/ipv6_route")), Routes::ipv6).stream())
+        return parse(content(IPV4_TABLE, Integer.MAX_VALUE), content(IPV6_TABLE, Integer.MAX_VALUE));
+    }
+
+    /** Returns the routes of both address families; empty for a table too large to read, which has more than {@code max} rows. */
+    public static Optional<List<Route>> readAtMost(int max) throws IOException {
+        int bytesMax = (max + 1) * ROW_BYTES_MAX;
+        byte[] ipv4 = content(IPV4_TABLE, bytesMax);
+        byte[] ipv6 = content(IPV6_TABLE, bytesMax);
+        return ipv4.length == bytesMax || ipv6.length == bytesMax ? Optional.empty() : Optional.of(parse(ipv4, ipv6));
+    }
+
+    private static List<Route> parse(byte[] ipv4, byte[] ipv6) {
+        return Stream.concat(parse(ipv4, Routes::ipv4).stream(), parse(ipv6, Routes::ipv6).stream())
                 .toList();
     }
 
-    private static byte[] content(Path file) throws IOException {
-        return Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+    private static byte[] content(Path file, int bytesMax) throws IOException {
+        if (!Files.exists(file)) {
+            return new byte[0];
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            return in.readNBytes(bytesMax);
+        }
     }
 
     /** Parses a table with {@link #ipv4} or {@link #ipv6}, and skips the rows that are not a {@link Route}. */

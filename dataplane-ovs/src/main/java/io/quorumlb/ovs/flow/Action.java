@@ -345,6 +345,14 @@ public sealed interface Action {
         }
     }
 
+    /** Removes the outer VLAN tag. The flow must match tagged frames only. */
+    record PopVlan() implements Action {
+        @Override
+        public String toString() {
+            return "pop_vlan";
+        }
+    }
+
     /** Decrements the IP TTL and drops the packet if it expires. The flow must match ip. */
     record DecTtl() implements Action {
         @Override

@@ -16,6 +16,8 @@ public enum Field {
     ETH_DST("eth_dst", OxmClass.OPENFLOW_BASIC, 3, 48, Format.MAC),
     ETH_SRC("eth_src", OxmClass.OPENFLOW_BASIC, 4, 48, Format.MAC),
     ETH_TYPE("eth_type", OxmClass.OPENFLOW_BASIC, 5, 16, Format.HEX),
+    /** The VLAN ID, and in bit 12 whether the frame has a tag. */
+    VLAN_VID("vlan_vid", OxmClass.OPENFLOW_BASIC, 6, 13, Format.HEX),
     IP_PROTO("nw_proto", OxmClass.OPENFLOW_BASIC, 10, 8, Format.DECIMAL),
     IP_FRAG("nw_frag", OxmClass.NXM_1, 26, 2, Format.FRAGMENT),
     IP_TTL("nw_ttl", OxmClass.NXM_1, 29, 8, Format.DECIMAL),

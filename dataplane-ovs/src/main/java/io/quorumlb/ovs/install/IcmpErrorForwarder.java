@@ -11,6 +11,7 @@ import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.packet.IcmpError;
+import io.quorumlb.ovs.pipeline.ClientRouteFlows;
 import io.quorumlb.ovs.pipeline.ErrorMemberFlows;
 import io.quorumlb.ovs.pipeline.PacketPath;
 import io.quorumlb.ovs.pipeline.ReplySource;
@@ -77,13 +78,14 @@ final class IcmpErrorForwarder {
         return IcmpError.parse(frame).stream()
                 .flatMap(error ->
                         ReplySource.of(intent, error.protocol(), error.receiver(), error.receiverPort()).stream()
-                                .flatMap(vip -> intent
-                                        .nextHop(vip.address().family())
-                                        .flatMap(router -> error.onBehalfOf(
-                                                intent.uplink().mac(), router, vip.address(), vip.port()))
+                                .flatMap(vip -> ClientRouteFlows.natHop(intent, vip.address(), error.sender())
+                                        .flatMap(hop -> error.onBehalfOf(
+                                                        hop.port().mac(), hop.mac(), vip.address(), vip.port())
+                                                .map(translated -> new OutgoingFrame(
+                                                        translated,
+                                                        List.of(new Action.Output(
+                                                                hop.port().number())))))
                                         .stream()))
-                .map(translated -> new OutgoingFrame(
-                        translated, List.of(new Action.Output(intent.uplink().number()))))
                 .toList();
     }
 

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  */
 final class ActionCodec {
     static final int OFPAT_OUTPUT = 0;
+    static final int OFPAT_POP_VLAN = 18;
     static final int OFPAT_GROUP = 22;
     static final int OFPAT_DEC_NW_TTL = 24;
     static final int OFPAT_SET_FIELD = 25;
@@ -95,6 +96,8 @@ final class ActionCodec {
                 OxmCodec.encodeName(register, out.writeShort(bytes).writeShort(bit));
                 finish(start, out);
             }
+            case Action.PopVlan() ->
+                out.writeShort(OFPAT_POP_VLAN).writeShort(8).writeZero(4);
             case Action.DecTtl() ->
                 out.writeShort(OFPAT_DEC_NW_TTL).writeShort(8).writeZero(4);
             case Action.SetField set
@@ -210,6 +213,7 @@ final class ActionCodec {
         in.skipBytes(2);
         return switch (type) {
             case OFPAT_OUTPUT -> decodeOutput(in);
+            case OFPAT_POP_VLAN -> Optional.of(new Action.PopVlan());
             case OFPAT_DEC_NW_TTL -> Optional.of(new Action.DecTtl());
             case OFPAT_SET_FIELD -> decodeSetField(OxmCodec.oxm(in));
             case OFPAT_COPY_FIELD -> decodeMove(in);

@@ -76,10 +76,16 @@ public sealed interface NeighbourFrame extends AddressFrame {
     /** The target address. */
     Ipv6Address target();
 
-    /** Returns a solicitation for the target, sent to its solicited-node multicast group. */
+    /** Returns a solicitation for the target, sent to its solicited-node multicast group. One from the unspecified address has no link-layer option (RFC 4861, 4.3). */
     static NeighbourFrame solicitation(MacAddress from, Ipv6Address sender, Ipv6Address target) {
         Ipv6Address group = solicitedNode(target);
-        return new Solicitation(multicastMac(group), from, sender, group, target, Optional.of(from));
+        return new Solicitation(
+                multicastMac(group),
+                from,
+                sender,
+                group,
+                target,
+                sender.equals(new Ipv6Address(0, 0)) ? Optional.empty() : Optional.of(from));
     }
 
     /** Returns an unsolicited advertisement to all nodes: the router at {@code mac} now has {@code address}. */

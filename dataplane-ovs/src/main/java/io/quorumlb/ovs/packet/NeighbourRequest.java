@@ -10,7 +10,8 @@ import io.quorumlb.net.MacAddress;
  *
  * @param interfaceName the node's internal port in the network
  * @param mac the node's MAC address on that port
- * @param source the node's local address on that port, of the same family as the target
+ * @param source the node's local address on that port, of the same family as the target; the unspecified address for
+ *     an ARP probe (RFC 5227) or duplicate address detection (RFC 4862)
  * @param target the address to resolve
  */
 public record NeighbourRequest(String interfaceName, MacAddress mac, IpAddress source, IpAddress target) {

@@ -72,6 +72,7 @@ final class EgressFlows {
                     Pipeline.goTo(PipelineTable.EGRESS));
             addReturn(intent, family, flows);
         }
+        ClientRouteFlows.addNat(intent, flows);
     }
 
     private static void addReturn(SwitchIntent intent, IpFamily family, FlowList flows) {
@@ -83,14 +84,20 @@ final class EgressFlows {
         Port uplink = intent.uplink();
         boolean hairpin = intent.segments().values().stream()
                 .anyMatch(segment -> segment.port().number() == uplink.number());
-        List<Action> actions = new ArrayList<>(List.of(new Action.DecTtl()));
-        actions.addAll(send(uplink, router.get(), hairpin));
+
         flows.add(
                 PipelineTable.RETURN_EGRESS,
                 100,
                 Headers.ip(family),
                 Cookie.of(Cookie.Kind.EGRESS, 0, 0),
-                new Instruction.ApplyActions(actions));
+                route(uplink, router.get(), hairpin));
+    }
+
+    /** Returns the instruction that decrements the TTL and sends a packet to a router. */
+    static Instruction route(Port port, MacAddress router, boolean hairpin) {
+        List<Action> actions = new ArrayList<>(List.of(new Action.DecTtl()));
+        actions.addAll(send(port, router, hairpin));
+        return new Instruction.ApplyActions(actions);
     }
 
     /**

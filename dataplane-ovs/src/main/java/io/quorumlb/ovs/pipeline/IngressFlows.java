@@ -54,6 +54,7 @@ final class IngressFlows {
             ingress.addVip(uplink, vip);
         }
         intent.segments().values().forEach(ingress::addSegment);
+        intent.links().idle().forEach(ingress::addLocal);
         ingress.dropUnrelated();
     }
 

@@ -84,6 +84,7 @@ public final class Pipeline {
     private static FlowList build(SwitchIntent intent, IntPredicate selected) {
         var pipeline = new Pipeline(intent, _ -> true);
         BASE_TABLES.forEach(pipeline.flows::addMiss);
+        VlanFlows.add(intent, pipeline.flows);
         IngressFlows.add(intent, pipeline.flows);
         NeighbourAnnouncementFlows.add(intent, pipeline.flows);
         ResponderFlows.addShared(pipeline.flows);
@@ -156,6 +157,7 @@ public final class Pipeline {
                 && before.tunnels().equals(after.tunnels())
                 && before.segmentClients() == after.segmentClients()
                 && before.replication().equals(after.replication())
+                && before.links().equals(after.links())
                 && before.probes().equals(after.probes());
         return sameEnvironment ? PoolDifference.between(before, after) : Optional.empty();
     }

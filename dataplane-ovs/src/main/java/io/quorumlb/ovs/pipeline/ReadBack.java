@@ -201,7 +201,7 @@ public final class ReadBack {
     private static SortedMap<IpFamily, MacAddress> destinationMacs(Collection<Flow> flows, Predicate<Flow> selected) {
         SortedMap<IpFamily, MacAddress> macs = new TreeMap<>();
         for (Flow flow : flows) {
-            if (selected.test(flow)) {
+            if (selected.test(flow) && !ClientRouteFlows.isRoute(flow)) {
                 written(flow.instructions(), Field.ETH_DST)
                         .ifPresent(mac -> macs.put(
                                 matched(flow, Field.ETH_TYPE).equals(OptionalInt.of(Headers.ETH_TYPE_IPV6))
@@ -240,7 +240,7 @@ public final class ReadBack {
         return forwards ? (int) written(instructions, Field.REG2).orElse(SlotTable.NO_OWNER) : SlotTable.NO_OWNER;
     }
 
-    private static OptionalLong written(List<Instruction> instructions, Field field) {
+    static OptionalLong written(List<Instruction> instructions, Field field) {
         for (Instruction instruction : instructions) {
             if (instruction instanceof Instruction.ApplyActions(List<Action> actions)) {
                 for (Action action : actions) {

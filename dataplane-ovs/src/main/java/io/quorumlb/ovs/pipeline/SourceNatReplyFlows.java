@@ -55,6 +55,7 @@ final class SourceNatReplyFlows {
             EgressFlows.dropExpired(PipelineTable.CLIENT_HOP, family, flows);
             addClientHops(intent, family, flows);
         }
+        ClientRouteFlows.addSourceNat(intent, flows);
         flows.add(PipelineTable.MEMBER_RESET, 10, Match.of(), SourceNatFlows.COOKIE);
         add(PipelineTable.COPY_REPLY, 10, Match.of(), new ActionList(call(PipelineTable.CLIENT_REPLY)), flows);
     }
@@ -281,7 +282,7 @@ final class SourceNatReplyFlows {
         addHop(ROUTED, Headers.ip(family), uplink, uplinkRouter, flows);
     }
 
-    private static void addHop(int priority, Match clients, Port port, Optional<MacAddress> hop, FlowList flows) {
+    static void addHop(int priority, Match clients, Port port, Optional<MacAddress> hop, FlowList flows) {
         flows.add(
                 PipelineTable.CLIENT_HOP,
                 priority,

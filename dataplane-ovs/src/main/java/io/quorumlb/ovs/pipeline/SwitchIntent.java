@@ -48,6 +48,7 @@ import java.util.TreeSet;
  * @param probes the paths of health checks to VIPs; empty if there are none
  * @param tunnels the tunnels to members and from other clusters; empty if there are none
  * @param replication how the connection table is replicated; empty while the cluster uses the released flows
+ * @param links VLAN handling, ports without a segment and the routes to clients
  */
 @RecordBuilder
 public record SwitchIntent(
@@ -65,7 +66,8 @@ public record SwitchIntent(
         SortedSet<Integer> fragments,
         Optional<VipProbes> probes,
         Optional<Tunnels> tunnels,
-        Optional<Replication> replication)
+        Optional<Replication> replication,
+        Links links)
         implements SwitchIntentBuilder.With {
     public SwitchIntent {
         fragments = Collections.unmodifiableSortedSet(new TreeSet<>(fragments));
@@ -101,7 +103,8 @@ public record SwitchIntent(
                 new TreeSet<>(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Links.NONE);
     }
 
     /** Returns this intent with other conntrack zones. */

@@ -99,6 +99,7 @@ class EveryEncoderTest {
                         300,
                         Optional.of(new Action.Learn.Limit(1024, Field.REG14, 21))));
         actions.put("DecTtl", new Action.DecTtl());
+        actions.put("PopVlan", new Action.PopVlan());
         actions.put("Conntrack", new Action.Conntrack(7, 12));
         actions.put(
                 "Conntrack commit",
@@ -219,6 +220,7 @@ class EveryEncoderTest {
                     ETH_DST,
                     ETH_SRC,
                     ETH_TYPE,
+                    VLAN_VID,
                     REG0,
                     REG1,
                     REG2,
@@ -286,6 +288,7 @@ class EveryEncoderTest {
                     NSH_SI,
                     DP_HASH -> false;
             case ETH_DST,
+                    VLAN_VID,
                     NSH_C1,
                     NSH_C2,
                     NSH_C3,

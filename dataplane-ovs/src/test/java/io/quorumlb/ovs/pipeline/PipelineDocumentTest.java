@@ -76,6 +76,12 @@ class PipelineDocumentTest {
                     SourceFilterFlowsTest.list("::/0", "10.0.0.0/8"),
                     SourceFilterFlowsTest.list("10.1.2.3")),
             overflowing(),
+            sourceNat(IpFamily.IPV4, DatapathType.SYSTEM, false)
+                    .withLinks(new Links(
+                            true,
+                            List.of(),
+                            List.of(new ClientRoute(
+                                    FlatFixture.PORT, InterfacePrefix.parse("10.8.0.0/16"), Optional.empty())))),
             DualStackFixture.intent().withSlotFunction(SlotFunction.PACKET_MARK),
             sourceNat(IpFamily.IPV6, DatapathType.NETDEV, true),
             sourceNat(IpFamily.IPV4, DatapathType.SYSTEM, false),

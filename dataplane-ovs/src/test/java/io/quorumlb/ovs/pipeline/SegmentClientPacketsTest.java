@@ -118,7 +118,8 @@ public class SegmentClientPacketsTest {
                 new TreeSet<>(),
                 released.probes(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Links.NONE);
     }
 
     private static String call(Namespace from, String kind, IpAddress source, IpAddress vip, int port) {

@@ -3,6 +3,7 @@ package io.quorumlb.lbctl.history;
 import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.option.RevisionConverter;
+import io.quorumlb.lbctl.option.TakeOverOption;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.Cell;
@@ -50,8 +51,12 @@ public final class Undo implements SessionCommand {
     @Mixin
     private final InstallWaitOption wait = new InstallWaitOption();
 
+    @Mixin
+    private final TakeOverOption takeOver = new TakeOverOption();
+
     @Override
     public ExitCode run(Session session) {
+        session.takeOver(takeOver.addresses());
         if (revision.isEmpty()) {
             return showLatest(session);
         }

@@ -2,6 +2,7 @@ package io.quorumlb.lbctl.listener;
 
 import io.quorumlb.lbctl.option.CommitWait;
 import io.quorumlb.lbctl.option.LabelOptions;
+import io.quorumlb.lbctl.option.TakeOverOption;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -49,8 +50,12 @@ public final class LbCreate implements SessionCommand {
     @Mixin
     private final CommitWait wait = new CommitWait();
 
+    @Mixin
+    private final TakeOverOption takeOver = new TakeOverOption();
+
     @Override
     public ExitCode run(Session session) {
+        session.takeOver(takeOver.addresses());
         wait.check();
         LoadBalancer.Builder loadBalancer = LoadBalancer.newBuilder()
                 .setName(name)

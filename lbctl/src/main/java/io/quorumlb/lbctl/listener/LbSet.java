@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl.listener;
 
 import io.quorumlb.lbctl.option.LabelUpdateOptions;
+import io.quorumlb.lbctl.option.TakeOverOption;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
@@ -38,8 +39,12 @@ public final class LbSet implements SessionCommand {
     @Mixin
     private final LabelUpdateOptions labels = new LabelUpdateOptions();
 
+    @Mixin
+    private final TakeOverOption takeOver = new TakeOverOption();
+
     @Override
     public ExitCode run(Session session) {
+        session.takeOver(takeOver.addresses());
         // Validate the options before sending any request.
         var _ = update(LoadBalancer.getDefaultInstance());
         return new LoadBalancerType().update(session, name, this::update);

@@ -2,6 +2,7 @@ package io.quorumlb.lbctl.listener;
 
 import io.quorumlb.lbctl.option.LabelUpdateOptions;
 import io.quorumlb.lbctl.option.ListenerOptions;
+import io.quorumlb.lbctl.option.TakeOverOption;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -37,8 +38,12 @@ public final class ListenerSet implements SessionCommand {
     @Mixin
     private final LabelUpdateOptions labels = new LabelUpdateOptions();
 
+    @Mixin
+    private final TakeOverOption takeOver = new TakeOverOption();
+
     @Override
     public ExitCode run(Session session) {
+        session.takeOver(takeOver.addresses());
         // Validate the options before sending any request.
         var _ = update(Listener.getDefaultInstance());
         return new ListenerType().update(session, name, this::update);

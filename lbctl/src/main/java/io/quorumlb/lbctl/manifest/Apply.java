@@ -4,6 +4,7 @@ import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.option.RevisionConverter;
 import io.quorumlb.lbctl.option.SelectorOption;
+import io.quorumlb.lbctl.option.TakeOverOption;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.run.CommandFailure;
@@ -71,8 +72,12 @@ public final class Apply implements SessionCommand {
     @Mixin
     private final InstallWaitOption wait = new InstallWaitOption();
 
+    @Mixin
+    private final TakeOverOption takeOver = new TakeOverOption();
+
     @Override
     public ExitCode run(Session session) {
+        session.takeOver(takeOver.addresses());
         var options = WriteOptions.newBuilder();
         expectedRevision.ifPresent(options::setExpectedRevision);
         var request = ApplyRequest.newBuilder()

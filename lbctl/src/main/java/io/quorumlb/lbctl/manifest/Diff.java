@@ -2,6 +2,7 @@ package io.quorumlb.lbctl.manifest;
 
 import io.quorumlb.lbctl.option.RevisionConverter;
 import io.quorumlb.lbctl.option.SelectorOption;
+import io.quorumlb.lbctl.option.TakeOverOption;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.CommandFailure;
@@ -48,8 +49,12 @@ public final class Diff implements SessionCommand {
     @Option(names = "--allow-empty", description = "With --prune, allow an empty manifest, which deletes everything.")
     private boolean emptyAllowed;
 
+    @Mixin
+    private final TakeOverOption takeOver = new TakeOverOption();
+
     @Override
     public ExitCode run(Session session) {
+        session.takeOver(takeOver.addresses());
         if (revision != 0 && file.isSpecified()) {
             throw new CommandFailure(ExitCode.USAGE, "--file and --revision are mutually exclusive");
         }

@@ -2,6 +2,7 @@ package io.quorumlb.lbctl.segment;
 
 import io.quorumlb.lbctl.option.CommitWait;
 import io.quorumlb.lbctl.option.LabelOptions;
+import io.quorumlb.lbctl.option.TakeOverOption;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -65,8 +66,12 @@ public final class SegmentCreate implements SessionCommand {
     @Mixin
     private final CommitWait wait = new CommitWait();
 
+    @Mixin
+    private final TakeOverOption takeOver = new TakeOverOption();
+
     @Override
     public ExitCode run(Session session) {
+        session.takeOver(takeOver.addresses());
         wait.check();
         Segment.Builder segment = Segment.newBuilder().setName(name).putAllLabels(labels.labels());
         if (prefix.contains(":") && prefix6.isEmpty()) {

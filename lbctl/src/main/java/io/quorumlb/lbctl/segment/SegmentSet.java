@@ -2,6 +2,7 @@ package io.quorumlb.lbctl.segment;
 
 import io.quorumlb.lbctl.option.HostPort;
 import io.quorumlb.lbctl.option.LabelUpdateOptions;
+import io.quorumlb.lbctl.option.TakeOverOption;
 import io.quorumlb.lbctl.output.NameList;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -79,8 +80,12 @@ public final class SegmentSet implements SessionCommand {
     @Mixin
     private final LabelUpdateOptions labels = new LabelUpdateOptions();
 
+    @Mixin
+    private final TakeOverOption takeOver = new TakeOverOption();
+
     @Override
     public ExitCode run(Session session) {
+        session.takeOver(takeOver.addresses());
         // Validate the options before sending any request.
         var _ = update(Segment.getDefaultInstance());
         return new SegmentType().update(session, name, before -> {

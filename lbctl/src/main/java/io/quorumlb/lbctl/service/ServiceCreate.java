@@ -7,6 +7,7 @@ import io.quorumlb.lbctl.option.LabelOptions;
 import io.quorumlb.lbctl.option.ListenerMatchOptions;
 import io.quorumlb.lbctl.option.ListenerOptions;
 import io.quorumlb.lbctl.option.MonitorOptions;
+import io.quorumlb.lbctl.option.TakeOverOption;
 import io.quorumlb.lbctl.option.TimeoutOptions;
 import io.quorumlb.lbctl.option.TunnelOptions;
 import io.quorumlb.lbctl.option.WaitLevel;
@@ -122,8 +123,12 @@ public final class ServiceCreate implements SessionCommand {
     @Mixin
     private final InstallWaitOption wait = new InstallWaitOption();
 
+    @Mixin
+    private final TakeOverOption takeOver = new TakeOverOption();
+
     @Override
     public ExitCode run(Session session) {
+        session.takeOver(takeOver.addresses());
         WaitLevel level = wait.level(WaitLevel.SERVING);
         Site service = manifest(session);
         warnOfUntranslatedPorts(service, session);

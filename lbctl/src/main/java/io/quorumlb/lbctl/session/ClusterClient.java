@@ -39,13 +39,15 @@ final class ClusterClient implements AutoCloseable {
     private final int endpoints;
     private final TimeBudget budget;
     private final Console console;
+    private final TakeOverInterceptor takeOver;
 
     /**
      * Creates the client without connecting. It tries each endpoint once, so that a command fails fast.
      *
      * @throws CommandFailure if the settings are inconsistent or a file is unusable
      */
-    ClusterClient(GlobalOptions options, TimeBudget budget, Console console) {
+    ClusterClient(GlobalOptions options, TimeBudget budget, Console console, List<String> takeOver) {
+        this.takeOver = new TakeOverInterceptor(takeOver);
         ClusterConnection connection = options.connection(console.environment());
         this.endpoints = connection.endpoints().size();
         this.budget = budget;
@@ -108,8 +110,10 @@ final class ClusterClient implements AutoCloseable {
 
     private ControlServiceBlockingStub within(Duration limit) {
         return control.withDeadlineAfter(limit)
-                .withInterceptors(new FeatureLevelCheck(
-                        () -> read(stub -> stub.getClusterStatus(GetClusterStatusRequest.getDefaultInstance()))));
+                .withInterceptors(
+                        takeOver,
+                        new FeatureLevelCheck(() ->
+                                read(stub -> stub.getClusterStatus(GetClusterStatusRequest.getDefaultInstance()))));
     }
 
     /** Runs a request; {@code unavailableNote} is added to the error if no node serves it. */

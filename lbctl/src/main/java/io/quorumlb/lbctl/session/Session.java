@@ -47,6 +47,7 @@ public final class Session {
     private final GuardReport guards;
     private Duration requestTime = Duration.ZERO;
     private Duration waitTime = Duration.ZERO;
+    private List<String> takeOver = List.of();
 
     /** Creates the session. The options are read only when the command runs, after parsing. */
     public Session(GlobalOptions options, Console console) {
@@ -63,6 +64,11 @@ public final class Session {
     /** Extends the default wait timeout, for a slow operation. {@code --timeout} takes precedence. */
     public void allowLongerWaits(Duration extra) {
         waitTime = extra;
+    }
+
+    /** Lets the command's writes claim addresses that another host answers for. */
+    public void takeOver(List<String> addresses) {
+        takeOver = List.copyOf(addresses);
     }
 
     /** Returns true if the user has set {@code --timeout}. */
@@ -455,7 +461,7 @@ public final class Session {
         if (options.interval().isPresent()) {
             throw new CommandFailure(ExitCode.USAGE, "--watch applies only to read-only commands: remove it");
         }
-        return new ClusterClient(options, budget, console);
+        return new ClusterClient(options, budget, console, takeOver);
     }
 
     private Output output() {

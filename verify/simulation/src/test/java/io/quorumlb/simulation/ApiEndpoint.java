@@ -79,7 +79,8 @@ final class ApiEndpoint {
                         _ -> NodeTrace.getDefaultInstance(),
                         List::of,
                         Examination::getDefaultInstance,
-                        () -> node.now().nanos())
+                        () -> node.now().nanos(),
+                        requests -> Optional.of(world.lan.otherHosts(requests)))
                 .bindService();
     }
 

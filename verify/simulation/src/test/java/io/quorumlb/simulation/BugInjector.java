@@ -155,6 +155,7 @@ final class BugInjector {
                 }
                 yield Optional.of(effect);
             }
+            case WATCHES_NO_GATEWAYS -> Optional.of(VipBugs.withoutGatewayPolls(node, effect));
             case SENDS_NO_VIP_CLAIMS -> Optional.of(VipBugs.withoutFrames(effect, VipClaim.class::isInstance));
             case ANNOUNCES_VIPS_ONCE -> Optional.of(memory(node).vips.withoutRepeatedAnnouncements(node, effect));
             case VIPS_FAIL_BACK -> {

@@ -66,6 +66,11 @@ enum Invariant {
     ONE_VIP_OWNER_AFTER_HEALING,
     /** A VIP does not return to a recovered node by itself. */
     NO_VIP_FAILBACK,
+    /**
+     * No write claims an address that another host answers for. A host that starts to answer for a VIP, gateway or source
+     * address is reported, until it stops.
+     */
+    ADDRESS_CONFLICTS_ARE_FOUND,
     /** A discovered member is drained only after the hold time and while another serves, and the members reach the records. */
     MEMBERS_FOLLOW_DNS,
     /** A webhook receives every event in order, unless a later message reports it as lost. */

@@ -30,6 +30,8 @@ enum PlantedBug {
     GATEWAYS_STAY_AT_HOME,
     /** The owner of a VIP sends no claims. */
     SENDS_NO_VIP_CLAIMS,
+    /** A node polls only its VIPs for conflicts. */
+    WATCHES_NO_GATEWAYS,
     /** The owner of a VIP announces it only in the seconds after it has taken it over. */
     ANNOUNCES_VIPS_ONCE,
     /** VIPs return to a recovered node together with its gateways. */

@@ -61,6 +61,7 @@ class PlantedBugsTest {
                 Arguments.of(PlantedBug.GATEWAYS_STAY_AT_HOME, 1, EnumSet.of(Invariant.GATEWAYS_FOLLOW_THE_LOG)),
                 Arguments.of(PlantedBug.SENDS_NO_VIP_CLAIMS, 6, EnumSet.of(Invariant.ONE_VIP_OWNER_AFTER_HEALING)),
                 Arguments.of(PlantedBug.ANNOUNCES_VIPS_ONCE, 6, EnumSet.of(Invariant.ONE_VIP_OWNER_AFTER_HEALING)),
+                Arguments.of(PlantedBug.WATCHES_NO_GATEWAYS, 1, EnumSet.of(Invariant.ADDRESS_CONFLICTS_ARE_FOUND)),
                 Arguments.of(PlantedBug.VIPS_FAIL_BACK, 6, EnumSet.of(Invariant.NO_VIP_FAILBACK)),
                 Arguments.of(
                         PlantedBug.TAKES_VIPS_WITHOUT_QUORUM,

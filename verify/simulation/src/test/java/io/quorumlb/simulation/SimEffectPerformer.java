@@ -181,7 +181,7 @@ final class SimEffectPerformer {
 
     /** Stations answer at once, if the switch lets the question and the answer through. */
     private void ask(List<NeighbourRequest> questions) {
-        List<NeighbourUpdate> answers = new ArrayList<>();
+        List<NeighbourUpdate> answers = new ArrayList<>(world.lan.otherHosts(questions));
         for (NeighbourRequest question : questions) {
             Optional.ofNullable(network().neighbours().get(question.interfaceName()))
                     .filter(_ -> node.ovs.carriesOwnTraffic(question.interfaceName()))

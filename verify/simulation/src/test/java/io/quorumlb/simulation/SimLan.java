@@ -8,6 +8,8 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.packet.ArpFrame;
+import io.quorumlb.ovs.packet.NeighbourRequest;
+import io.quorumlb.ovs.packet.NeighbourUpdate;
 import io.quorumlb.ovs.packet.VipClaim;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.SimulatedConntrack;
@@ -20,6 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The Ethernet links between the switches, and the ARP cache of their clients. On a flat network the nodes' own
@@ -36,6 +39,9 @@ final class SimLan {
 
     private final World world;
     private final SortedMap<IpAddress, Announcement> announcements = new TreeMap<>();
+
+    /** The addresses that a host outside the cluster answers for too. */
+    final SortedMap<IpAddress, MacAddress> intruders = new TreeMap<>();
 
     SimLan(World world) {
         this.world = world;
@@ -57,6 +63,15 @@ final class SimLan {
                 && nodeAt(port, arp.destination()).isEmpty()) {
             announcements.put(arp.sender(), new Announcement(from.id, world.now()));
         }
+    }
+
+    /** Returns the responses of the {@link #intruders}. */
+    List<NeighbourUpdate> otherHosts(List<NeighbourRequest> requests) {
+        return requests.stream()
+                .flatMap(request -> Stream.ofNullable(intruders.get(request.target()))
+                        .map(mac -> new NeighbourUpdate(
+                                request.interfaceName(), request.target(), mac, NeighbourUpdate.Origin.NETWORK)))
+                .toList();
     }
 
     /** Returns the node in the clients' ARP cache: the one that announced the address last. */

@@ -174,6 +174,9 @@ final class Simulation {
         }
         traffic.finish();
         world.webhooks.finish();
+        if (new AddressConflictScenario(world).run()) {
+            var _ = convergeForGood(ConvergenceBound.of(world.settings));
+        }
         moveVip();
     }
 

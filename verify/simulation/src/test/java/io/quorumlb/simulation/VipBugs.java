@@ -72,4 +72,15 @@ final class VipBugs {
                         .toList(),
                 "planted");
     }
+
+    /** Removes the ARP requests for gateway addresses. */
+    static NodeEffect withoutGatewayPolls(SimNode node, NodeEffect effect) {
+        return effect instanceof NodeEffect.ResolveNeighbours(var requests)
+                ? new NodeEffect.ResolveNeighbours(requests.stream()
+                        .filter(request -> node.state().cluster().model().segments().values().stream()
+                                .allMatch(segment ->
+                                        segment.nodeWith(request.target()).isEmpty()))
+                        .toList())
+                : effect;
+    }
 }

@@ -29,7 +29,7 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.Step;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.node.core.vip.VipConflicts;
+import io.quorumlb.node.core.vip.AddressConflicts;
 import io.quorumlb.node.core.vip.VipFailover;
 import io.quorumlb.node.core.webhook.StatusEvents;
 import io.quorumlb.node.core.webhook.WebhookDelivery;
@@ -153,7 +153,7 @@ public final class NodeCore {
             case NodeEvent.NetworkRead(NetworkView view) -> NetworkPolling.onNetworkRead(step, view);
             case NodeEvent.NeighbourUpdates(var updates) -> {
                 AddressClaims.onUpdates(step, updates);
-                VipConflicts.onUpdates(step, updates);
+                AddressConflicts.onUpdates(step, updates);
             }
             case NodeEvent.NeighbourRequestsNotSent(var requests) -> AddressClaims.onRequestsNotSent(step, requests);
             case NodeEvent.CertificatesChecked(var seen, var wall) -> {

@@ -34,7 +34,7 @@ import io.quorumlb.node.core.raft.RaftLogFollower;
 import io.quorumlb.node.core.raft.ReplicatedClockDriver;
 import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.vip.VipConflicts;
+import io.quorumlb.node.core.vip.AddressConflicts;
 import io.quorumlb.node.core.vip.VipFailover;
 import io.quorumlb.node.core.vip.VipVerification;
 import io.quorumlb.node.core.webhook.StatusEvents;
@@ -111,7 +111,7 @@ enum StepPhase {
     ANNOUNCE(
             new Task("VIP verification", VipVerification::tick),
             new Task("gateway announcement", GatewayArp::tick),
-            new Task("VIP conflict detection", VipConflicts::tick),
+            new Task("address conflict detection", AddressConflicts::tick),
             new Task("VIP claims", VipClaims::tick),
             new Task("maintenance", MaintenanceWithdrawal::tick),
             new Task("route announcement", RouteAnnouncement::tick)),

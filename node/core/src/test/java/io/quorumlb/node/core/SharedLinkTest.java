@@ -17,12 +17,14 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.network.state.HostRoutes;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.network.state.SharedLinkView;
@@ -32,6 +34,7 @@ import io.quorumlb.node.core.query.LinkCheck;
 import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.query.VipCheck;
 import io.quorumlb.node.core.report.NodeHealthEvaluator;
+import io.quorumlb.node.core.report.NodeProblems;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.report.state.DoctorFinding;
@@ -43,6 +46,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -106,6 +110,77 @@ class SharedLinkTest {
         log.operator(listener(VIP));
         log.elect(N1);
         until(() -> service(VIP).state() == ServiceHealth.State.SERVING);
+    }
+
+    private void route(Map<String, String> gateways) {
+        SortedMap<InterfacePrefix, Optional<IpAddress>> routes = new TreeMap<>();
+        gateways.forEach((prefix, gateway) -> routes.put(
+                InterfacePrefix.parse(prefix),
+                Optional.of(gateway).filter(text -> !text.isEmpty()).map(IpAddress::parse)));
+        node.network = node.network.withHostRoutes(new HostRoutes(new TreeMap<>(Map.of("eth0", routes)), false));
+    }
+
+    private List<String> clientRoutes() {
+        return node.state().datapath().verified().stream()
+                .flatMap(intent -> intent.links().routes().stream())
+                .map(route -> route.prefix() + " "
+                        + route.router().map(MacAddress::toString).orElse("-"))
+                .toList();
+    }
+
+    @Test
+    void repliesFollowTheHostsRoutesAndTheirRouters() {
+        serve();
+        IpAddress vpn = IpAddress.parse("192.0.2.2");
+        node.stations.put(vpn, List.of(MacAddress.parse("02:00:00:00:02:01")));
+        Map<String, String> routes = Map.of(
+                "10.8.0.0/16", "192.0.2.2", "10.8.1.0/24", "", "192.0.2.0/24", "", "10.9.0.0/16", GATEWAY.toString());
+        route(routes);
+        until(() -> clientRoutes().equals(List.of("10.8.0.0/16 02:00:00:00:02:01", "10.8.1.0/24 -")));
+
+        node.stations.put(vpn, List.of(MacAddress.parse("02:00:00:00:02:02")));
+        List<String> moved = List.of("10.8.0.0/16 02:00:00:00:02:02", "10.8.1.0/24 -");
+        until(() -> clientRoutes().equals(moved));
+
+        // The restarted controller has not resolved the router.
+        node = driver(2, false);
+        route(routes);
+        until(() -> clientRoutes().equals(moved));
+
+        route(Map.of());
+        until(() ->
+                node.state().datapath().verified().isPresent() && clientRoutes().isEmpty());
+    }
+
+    @Test
+    void hostWithAGatewayAddressIsReportedUntilItStops() {
+        serve();
+        node.stations.put(
+                GATEWAY, List.of(MacAddress.parse("02:00:00:00:00:11"), MacAddress.parse("02:00:00:00:77:01")));
+        until(() -> service(VIP).state() == ServiceHealth.State.DEGRADED);
+
+        String message = "host 02:00:00:00:77:01 also answers for gateway or source address 192.0.2.251";
+        assertEquals(List.of(message), service(VIP).reasons());
+        assertEquals(
+                List.of(new DoctorFinding("n1", FindingCode.ADDRESS_CONFLICT, message)),
+                NodeProblems.of(node.state()).findings());
+
+        node.stations.remove(GATEWAY);
+        run(1);
+        until(() -> service(VIP).state() == ServiceHealth.State.SERVING);
+    }
+
+    @Test
+    void routedVipIsWatchedInsideTheUplinksNetwork() {
+        node = driver(1, true);
+        route(Map.of("198.51.100.0/24", ""));
+        node.stations.put(ROUTED, List.of(MacAddress.parse("02:00:00:00:77:01")));
+        serve();
+        log.operator(listener(ROUTED));
+
+        until(() -> service(VIP).reasons().isEmpty()
+                && node.state().cluster().model().hasVip(ROUTED)
+                && service(ROUTED).reasons().contains("host 02:00:00:00:77:01 also answers for VIP 198.51.100.7"));
     }
 
     private static Command listener(IpAddress vip) {

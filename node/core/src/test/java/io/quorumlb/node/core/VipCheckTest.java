@@ -36,14 +36,9 @@ class VipCheckTest {
         "10.10.0.12, node 'n2'",
         "10.10.0.13, node 'n3'",
         "10.10.0.1, the next hop of node 'n1'",
-        "10.10.0.77, a host (02:00:00:00:00:77) on the uplink network",
     })
     void whatAMachineHasIsNoVip(String address, String holder) {
         var cluster = SimCluster.converged();
-        cluster.node(ClusterFixture.N1)
-                .neighbours(
-                        "uplink",
-                        known -> known.put(IpAddress.parse("10.10.0.77"), MacAddress.parse("02:00:00:00:00:77")));
         cluster.run(SECOND.multipliedBy(3));
         assertEquals(
                 Optional.of("VIP %s is in use by %s, which would become unreachable; choose an unused address"

@@ -115,7 +115,8 @@ final class DevController implements AutoCloseable {
                 node.devSwitch().connections(),
                 (intent, tuple) -> node.devSwitch().trace(intent, tuple),
                 () -> Doctor.examineStateOnly(controller.state(), controller.now()),
-                from -> !node.faults().partitioned(from, settings.self()));
+                from -> !node.faults().partitioned(from, settings.self()),
+                requests -> Optional.of(node.network().resolve(requests)));
         ServerServiceDefinition control =
                 ServerInterceptors.intercept(access.guarded(endpoints.control()), node.freezeGate());
         ServerServiceDefinition dev = access.guarded(node.service());

@@ -239,6 +239,7 @@ final class Classifier {
                         write(fields, FieldIndex.high(set.field()), set.high(), set.maskHigh());
                     }
                     case Action.Move move -> move(move, fields);
+                    case Action.PopVlan _ -> fields[FieldIndex.of(Field.VLAN_VID)] = 0;
                     case Action.DecTtl _ -> {
                         if (fields[TTL] <= 1) {
                             abort(Verdict.Cause.TIME_TO_LIVE);

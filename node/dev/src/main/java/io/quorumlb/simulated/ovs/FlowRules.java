@@ -55,6 +55,8 @@ public final class FlowRules {
                 hasPrerequisites(match, move.source()) && hasPrerequisites(match, move.destination());
             case Action.Push(Field field) -> hasPrerequisites(match, field);
             case Action.Pop(Field field) -> hasPrerequisites(match, field);
+            case Action.PopVlan _ ->
+                match.term(Field.VLAN_VID).filter(term -> term.value() != 0).isPresent();
             case Action.DecTtl _ -> hasPrerequisites(match, Field.IP_TTL);
             case Action.Output _,
                     Action.InPort _,
@@ -82,6 +84,7 @@ public final class FlowRules {
                     ETH_DST,
                     ETH_SRC,
                     ETH_TYPE,
+                    VLAN_VID,
                     REG0,
                     REG1,
                     REG2,

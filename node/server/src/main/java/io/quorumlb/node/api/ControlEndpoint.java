@@ -11,6 +11,9 @@ import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.cluster.LeadershipTransferHandler;
 import io.quorumlb.node.api.cluster.MaintenanceHandler;
 import io.quorumlb.node.api.config.ConfigPlanner;
+import io.quorumlb.node.api.write.AddressGate;
+import io.quorumlb.node.api.write.AddressProber;
+import io.quorumlb.node.api.write.LinkProbe;
 import io.quorumlb.node.api.write.WriteExecutor;
 import io.quorumlb.node.api.write.WriteProposer;
 import io.quorumlb.node.backup.BackupPager;
@@ -47,6 +50,7 @@ public final class ControlEndpoint implements BindableService {
      * @param rejections supplies the client requests that this node has rejected
      * @param diagnostics runs this node's diagnostics; may take a second
      * @param nanoTime the monotonic clock of the node's state, in nanoseconds
+     * @param probe finds the hosts that have the addresses of a write
      */
     public ControlEndpoint(
             StateWatch watch,
@@ -56,10 +60,15 @@ public final class ControlEndpoint implements BindableService {
             Function<TracedPacket, NodeTrace> tracer,
             Supplier<List<AuditRecord>> rejections,
             Supplier<Examination> diagnostics,
-            LongSupplier nanoTime) {
+            LongSupplier nanoTime,
+            LinkProbe probe) {
         var routes = new LeaderRoutes(log, links, () -> watch.current().leadership(), nanoTime);
         var reads = new ReadConsistency(watch, log, journal::index, nanoTime);
-        var writes = new WriteExecutor(watch, reads, new WriteProposer(watch, routes, reads, nanoTime));
+        var writes = new WriteExecutor(
+                watch,
+                reads,
+                new WriteProposer(watch, routes, reads, nanoTime),
+                new AddressGate(watch, new AddressProber(watch, links, probe), nanoTime));
         var computeThreads = new RoleThreads("tables-");
         this.watch = watch;
         this.offers = new JoinOffers(nanoTime);

@@ -5,15 +5,12 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Origin;
-import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.node.access.RolePermits;
 import io.quorumlb.node.api.call.LinearizableReadHandler;
 import io.quorumlb.node.api.call.MethodRegistry;
 import io.quorumlb.node.api.call.ReadConsistency;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.error.ErrorHints;
-import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.write.WriteExecutor;
 import io.quorumlb.node.api.write.WriteMethod;
 import io.quorumlb.node.api.write.WritePlan;
@@ -21,7 +18,6 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
-import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -72,11 +68,7 @@ final class RpcRegistry {
         calls.unary(method, request -> {
             if (writeMethod.isDryRun(request)) {
                 reads.awaitCurrent();
-                // A dry run is never a retry, whatever request ID it has.
-                Origin origin = Commands.origin(writeMethod.options(request), "");
-                return writeMethod.dryRunResponse(planner.plan(
-                        request,
-                        origin.withRequest(new RequestId(UUID.randomUUID().toString()))));
+                return writes.dryRun(writeMethod, request, planner);
             }
             return writes.execute(writeMethod, request, (sameRequest, origin) -> {
                 reads.awaitCurrent();

@@ -39,6 +39,8 @@ import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.NodeProbes;
 import io.quorumlb.proto.v1.NodeTrace;
 import io.quorumlb.proto.v1.PeerServiceGrpc;
+import io.quorumlb.proto.v1.ProbeAddressesRequest;
+import io.quorumlb.proto.v1.ProbeAddressesResponse;
 import io.quorumlb.proto.v1.ProposeRequest;
 import io.quorumlb.proto.v1.ProposeResponse;
 import io.quorumlb.proto.v1.TraceRequest;
@@ -76,6 +78,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
     private final Supplier<Examination> examiner;
     private final Supplier<GetMembershipResponse> membership;
     private final Consumer<ServerCallStreamObserver<ListConnectionsResponse>> connections;
+    private final Function<ProbeAddressesRequest, ProbeAddressesResponse> addresses;
 
     /**
      * Creates the service.
@@ -92,6 +95,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
      * @param membership returns the committed membership
      * @param statistics counts inbound traffic
      * @param connections streams this node's connection table; blocks
+     * @param addresses probes addresses on a link; blocks, and throws IllegalArgumentException for a malformed one
      */
     public PeerEndpoint(
             Supplier<NodeSettings> settings,
@@ -105,7 +109,8 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
             Supplier<Examination> examiner,
             Supplier<GetMembershipResponse> membership,
             PeerStatistics statistics,
-            Consumer<ServerCallStreamObserver<ListConnectionsResponse>> connections) {
+            Consumer<ServerCallStreamObserver<ListConnectionsResponse>> connections,
+            Function<ProbeAddressesRequest, ProbeAddressesResponse> addresses) {
         this.authenticator = new PeerAuthenticator(settings, statistics);
         this.messages = messages;
         this.log = log;
@@ -118,6 +123,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
         this.examiner = examiner;
         this.membership = membership;
         this.connections = connections;
+        this.addresses = addresses;
     }
 
     @Override
@@ -247,6 +253,14 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
                 () -> ExamineResponse.newBuilder()
                         .setExamination(examiner.get())
                         .build());
+    }
+
+    @Override
+    public void probeAddresses(ProbeAddressesRequest request, StreamObserver<ProbeAddressesResponse> response) {
+        respond(
+                request.getCaller(),
+                response,
+                () -> decodeOrReject(request.getCaller(), () -> addresses.apply(request)));
     }
 
     @Override

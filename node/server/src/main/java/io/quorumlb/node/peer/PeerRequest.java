@@ -19,9 +19,12 @@ import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.NodeProbes;
 import io.quorumlb.proto.v1.NodeTrace;
 import io.quorumlb.proto.v1.PeerServiceGrpc.PeerServiceStub;
+import io.quorumlb.proto.v1.ProbeAddressesRequest;
+import io.quorumlb.proto.v1.ProbeAddressesResponse;
 import io.quorumlb.proto.v1.TraceRequest;
 import io.quorumlb.proto.v1.TraceResponse;
 import io.quorumlb.proto.v1.TracedPacket;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -95,6 +98,21 @@ public record PeerRequest<R, T>(
                         .setNode(node.value())
                         .setReason(reason)
                         .build());
+    }
+
+    /** Requests an ARP/ND probe of addresses. Without a response the result names no interface. */
+    public static PeerRequest<ProbeAddressesResponse, ProbeAddressesResponse> addresses(
+            String segment, List<String> addresses) {
+        return new PeerRequest<>(
+                (peer, caller, observer) -> peer.probeAddresses(
+                        ProbeAddressesRequest.newBuilder()
+                                .setCaller(caller)
+                                .setSegment(segment)
+                                .addAllAddresses(addresses)
+                                .build(),
+                        observer),
+                (_, response) -> response,
+                (_, _) -> ProbeAddressesResponse.getDefaultInstance());
     }
 
     /** Requests the client calls that the node has rejected. */

@@ -7,6 +7,8 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.node.access.ClientAccess;
 import io.quorumlb.node.api.ControlEndpoint;
+import io.quorumlb.node.api.write.AddressProber;
+import io.quorumlb.node.api.write.LinkProbe;
 import io.quorumlb.node.core.install.TrafficCounters;
 import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.report.LastCommit;
@@ -133,6 +135,7 @@ public final class Controller {
      *
      * @param examiner runs this node's doctor checks
      * @param acceptsGossip false for a sender whose gossip is dropped
+     * @param probe finds the hosts that have the addresses of a write
      */
     public Endpoints endpoints(
             ReplicatedLog log,
@@ -141,14 +144,16 @@ public final class Controller {
             ConnectionTable connections,
             PacketTracing.Tracer tracer,
             Supplier<Examination> examiner,
-            Predicate<NodeId> acceptsGossip) {
+            Predicate<NodeId> acceptsGossip,
+            LinkProbe probe) {
         var tracing = new PacketTracing(watch, tracer);
         Function<TracedPacket, NodeTrace> trace = packet -> {
             var tuple = TraceCodec.fromWire(packet);
             return TraceCodec.toWire(tracing.trace(tuple), tuple, state().cluster());
         };
         return new Endpoints(
-                new ControlEndpoint(watch, log, links, journal, trace, access::rejectedCalls, examiner, nanoTime),
+                new ControlEndpoint(
+                        watch, log, links, journal, trace, access::rejectedCalls, examiner, nanoTime, probe),
                 new PeerEndpoint(
                         () -> state().settings(),
                         (from, message) -> {
@@ -168,7 +173,8 @@ public final class Controller {
                         new TableSender(
                                 connections,
                                 () -> state().datapath().table(),
-                                () -> state().cluster().model().affinityPools())));
+                                () -> state().cluster().model().affinityPools()),
+                        new AddressProber(watch, links, probe)::respond));
     }
 
     /** Creates the metrics. The caller closes them. */

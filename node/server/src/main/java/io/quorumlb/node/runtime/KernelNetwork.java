@@ -118,6 +118,7 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
         }
         return new NetworkView(found, neighbours)
                 .withSharedLinks(filters.read())
+                .withHostRoutes(HostRouteReader.read(interfaces))
                 .withConntrackCrowded(headroom.read());
     }
 

@@ -263,8 +263,15 @@ public final class Node {
                 tracked.get().fullest());
         var kernel = new KernelNetwork(interfaces, configuration.sharedLinks(), limits::onGroupRejected);
         var fenced = new FencedLog(log, controller::state);
-        Controller.Endpoints endpoints =
-                controller.endpoints(fenced, links, access, datapath.connections(), tracer::trace, examiner, _ -> true);
+        Controller.Endpoints endpoints = controller.endpoints(
+                fenced,
+                links,
+                access,
+                datapath.connections(),
+                tracer::trace,
+                examiner,
+                _ -> true,
+                new KernelLinkProbe());
         ServerServiceDefinition control = access.guarded(endpoints.control());
         try (var meters = controller
                         .meters(

@@ -9,6 +9,7 @@ import io.quorumlb.consensus.wire.WireEnum;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.core.report.state.CommittedDigest;
 import io.quorumlb.node.core.report.state.GatewayReport;
@@ -77,6 +78,7 @@ public final class ReportCodec {
                 .addresses()
                 .forEach((segment, address) -> message.addSegmentAddresses(
                         SegmentAddress.newBuilder().setSegment(segment).setAddress(address.toString())));
+        report.gateways().uplinkMac().ifPresent(mac -> message.setUplinkMac(mac.toString()));
         message.addAllSegmentLinks(OwnershipCodec.links(report.gateways().links()));
         if (!report.gateways().vips().equals(VipReport.NONE)) {
             message.setVips(VipReportCodec.toWire(report.gateways().vips()));
@@ -160,7 +162,10 @@ public final class ReportCodec {
                 answersFor,
                 uplink,
                 OwnershipCodec.links("report.segment_links", message.getSegmentLinksList()),
-                VipReportCodec.fromWire(message.getVips()));
+                VipReportCodec.fromWire(message.getVips()),
+                Optional.of(message.getUplinkMac())
+                        .filter(mac -> !mac.isEmpty())
+                        .map(mac -> WireField.parse("report.uplink_mac", mac, MacAddress::parse)));
     }
 
     private static Leadership leadership(io.quorumlb.proto.v1.NodeReport message) {

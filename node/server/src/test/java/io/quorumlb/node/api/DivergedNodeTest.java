@@ -15,6 +15,7 @@ import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.node.api.write.FencedLog;
+import io.quorumlb.node.api.write.LinkProbe;
 import io.quorumlb.node.core.raft.state.LogState;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
@@ -88,7 +89,8 @@ class DivergedNodeTest {
                     _ -> NodeTrace.getDefaultInstance(),
                     List::of,
                     Examination::getDefaultInstance,
-                    System::nanoTime);
+                    System::nanoTime,
+                    LinkProbe.NONE);
             Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .addService(endpoint)
                     .build()

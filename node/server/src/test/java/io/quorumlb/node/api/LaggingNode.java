@@ -4,6 +4,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.quorumlb.node.api.write.LinkProbe;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.Examination;
@@ -29,7 +30,8 @@ final class LaggingNode implements AutoCloseable {
                 _ -> NodeTrace.getDefaultInstance(),
                 List::of,
                 Examination::getDefaultInstance,
-                System::nanoTime);
+                System::nanoTime,
+                LinkProbe.NONE);
         InetAddress loopback = InetAddress.getLoopbackAddress();
         server = NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0))
                 .addService(control)

@@ -27,6 +27,7 @@ import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.NodeProbes;
 import io.quorumlb.proto.v1.NodeTrace;
 import io.quorumlb.proto.v1.PacketWay;
+import io.quorumlb.proto.v1.ProbeAddressesResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -89,7 +90,8 @@ final class ScriptedPeer implements AutoCloseable {
                 ScriptedPeer::examination,
                 GetMembershipResponse::getDefaultInstance,
                 new PeerStatistics(_ -> {}),
-                StreamObserver::onCompleted);
+                StreamObserver::onCompleted,
+                _ -> ProbeAddressesResponse.getDefaultInstance());
     }
 
     /** n2's clock is a minute ahead. */

@@ -16,6 +16,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.access.ClientAccess;
+import io.quorumlb.node.api.write.LinkProbe;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.http.AuthenticatedMetrics;
@@ -34,6 +35,7 @@ import io.quorumlb.proto.v1.GetMembershipResponse;
 import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.NodeProbes;
 import io.quorumlb.proto.v1.NodeTrace;
+import io.quorumlb.proto.v1.ProbeAddressesResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -74,7 +76,8 @@ public final class SecuredNode implements AutoCloseable {
                 _ -> NodeTrace.getDefaultInstance(),
                 access::rejectedCalls,
                 Examination::getDefaultInstance,
-                System::nanoTime);
+                System::nanoTime,
+                LinkProbe.NONE);
         guarded = access.guarded(control);
         grpc = ApiServer.start(
                 new ApiServer.Addresses(InetAddress.ofLiteral("127.0.0.4"), 0, 0),
@@ -95,7 +98,8 @@ public final class SecuredNode implements AutoCloseable {
                                 Examination::getDefaultInstance,
                                 GetMembershipResponse::getDefaultInstance,
                                 new PeerStatistics(_ -> {}),
-                                StreamObserver::onCompleted),
+                                StreamObserver::onCompleted,
+                                _ -> ProbeAddressesResponse.getDefaultInstance()),
                         InsecureServerCredentials.create()),
                 inner.watch,
                 NodeState::ready);

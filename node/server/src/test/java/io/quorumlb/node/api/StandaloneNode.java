@@ -20,6 +20,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.api.write.LinkProbe;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.network.state.Attachment;
@@ -56,6 +57,7 @@ import io.quorumlb.proto.v1.GetMembershipResponse;
 import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.NodeProbes;
 import io.quorumlb.proto.v1.NodeTrace;
+import io.quorumlb.proto.v1.ProbeAddressesResponse;
 import io.quorumlb.proto.v1.TracedPacket;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -99,6 +101,9 @@ final class StandaloneNode implements AutoCloseable {
             .setWallMillis(System.currentTimeMillis())
             .build();
 
+    /** The responses to its ARP probes. */
+    volatile LinkProbe probe = LinkProbe.NONE;
+
     final PeerLinks links;
     final ControlEndpoint control;
     private final PacketTracing tracing;
@@ -118,7 +123,15 @@ final class StandaloneNode implements AutoCloseable {
         PeerStatistics tally = new PeerStatistics(_ -> {});
         links = new PeerLinks(settings, peers, _ -> InsecureChannelCredentials.create(), tally, System::nanoTime);
         control = new ControlEndpoint(
-                watch, log, links, journal, this::traced, List::of, () -> examination, System::nanoTime);
+                watch,
+                log,
+                links,
+                journal,
+                this::traced,
+                List::of,
+                () -> examination,
+                System::nanoTime,
+                requests -> probe.send(requests));
         server = ApiServer.start(
                 new ApiServer.Addresses(InetAddress.ofLiteral("127.0.0.3"), 0, 0),
                 open(control),
@@ -135,7 +148,8 @@ final class StandaloneNode implements AutoCloseable {
                                 () -> examination,
                                 GetMembershipResponse::getDefaultInstance,
                                 tally,
-                                StreamObserver::onCompleted),
+                                StreamObserver::onCompleted,
+                                _ -> ProbeAddressesResponse.getDefaultInstance()),
                         InsecureServerCredentials.create()),
                 watch,
                 NodeState::ready);

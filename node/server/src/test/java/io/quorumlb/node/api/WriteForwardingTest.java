@@ -15,6 +15,7 @@ import io.quorumlb.consensus.machine.Origin;
 import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.node.api.request.Commands;
+import io.quorumlb.node.api.write.LinkProbe;
 import io.quorumlb.node.peer.ScriptedLog;
 import io.quorumlb.proto.v1.DeletePoolRequest;
 import io.quorumlb.proto.v1.Examination;
@@ -236,7 +237,8 @@ class WriteForwardingTest {
                                     _ -> NodeTrace.getDefaultInstance(),
                                     List::of,
                                     Examination::getDefaultInstance,
-                                    System::nanoTime)),
+                                    System::nanoTime,
+                                    LinkProbe.NONE)),
                             new ApiServer.PeerConfig(leader.endpoint(), InsecureServerCredentials.create()),
                             node.watch,
                             _ -> true));

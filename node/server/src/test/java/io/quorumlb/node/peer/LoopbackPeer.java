@@ -22,6 +22,7 @@ import io.quorumlb.proto.v1.MemberCounters;
 import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.NodeProbes;
 import io.quorumlb.proto.v1.NodeTrace;
+import io.quorumlb.proto.v1.ProbeAddressesResponse;
 import io.quorumlb.proto.v1.TracedPacket;
 import io.quorumlb.testing.Await;
 import java.io.IOException;
@@ -90,7 +91,8 @@ final class LoopbackPeer implements AutoCloseable {
                         .build(),
                 GetMembershipResponse::getDefaultInstance,
                 tally,
-                response -> connections.accept(response));
+                response -> connections.accept(response),
+                _ -> ProbeAddressesResponse.getDefaultInstance());
         server = start(port, credentials, endpoint);
         boundPort = server.getPort();
     }

@@ -31,6 +31,7 @@ import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.NodeProbes;
 import io.quorumlb.proto.v1.NodeTrace;
 import io.quorumlb.proto.v1.PeerServiceGrpc;
+import io.quorumlb.proto.v1.ProbeAddressesResponse;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -88,7 +89,8 @@ class ReplacedHostOverTlsTest {
                 Examination::getDefaultInstance,
                 this::membership,
                 new PeerStatistics(_ -> {}),
-                StreamObserver::onCompleted);
+                StreamObserver::onCompleted,
+                _ -> ProbeAddressesResponse.getDefaultInstance());
         try (PeerAccess first = access(ca, N1, "192.0.2.11");
                 PeerAccess old = access(ca, N3, "192.0.2.13")) {
             Server server = NettyServerBuilder.forAddress(

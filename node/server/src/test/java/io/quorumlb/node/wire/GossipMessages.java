@@ -33,6 +33,7 @@ import io.quorumlb.node.core.report.state.SwitchReport;
 import io.quorumlb.node.core.report.state.TableReport;
 import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.node.core.report.state.VerifiedRevision;
+import io.quorumlb.node.core.report.state.VipReport;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.proto.v1.GossipBeat;
 import java.time.Duration;
@@ -273,7 +274,10 @@ public final class GossipMessages {
                 addresses,
                 new TreeSet<>(List.of(new NodeId("n" + random.nextInt(1, 9)))),
                 new TreeSet<>(List.of(IpAddress.parse("10.20.0." + random.nextInt(1, 255)))),
-                new TreeSet<>(List.of(IpAddress.parse("10.10.0." + random.nextInt(1, 255)))));
+                new TreeSet<>(List.of(IpAddress.parse("10.10.0." + random.nextInt(1, 255)))),
+                new TreeMap<>(),
+                VipReport.NONE,
+                Optional.of(new MacAddress(0x0200_0000_0001L)));
     }
 
     private static List<Hold> holds(RandomGenerator random) {

@@ -81,6 +81,7 @@ final class PackageTable {
         "consensus.manifest",
         "consensus.wire",
         "ovs.flow",
+        "ovs.packet",
         "maglev",
         "net",
         "proto.v1"
@@ -166,7 +167,7 @@ final class PackageTable {
         coreLogic("discovery", "report");
         coreLogic("webhook", "report");
         coreLogic("raft", "discovery", "webhook", "gateway", "health", "install", "leader", "vip");
-        coreLogic("query", "webhook", "leader", "network", "report");
+        coreLogic("query", "webhook", "forwarding", "leader", "network", "report");
         pure("node.core", with(new String[] {"node.core"}, OUTSIDE_CORE));
 
         shell("text");

@@ -26,6 +26,7 @@ import io.quorumlb.node.core.network.AttachmentCheck;
 import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
+import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.StepContext;
@@ -295,7 +296,8 @@ public final class SwitchIntents {
                 step.datapath.parts().fragments(),
                 VipProbePaths.desired(step, snapshot, segments),
                 TunnelIntents.desired(step, snapshot, segments),
-                ReplicationPaths.desired(step, segments)));
+                ReplicationPaths.desired(step, segments),
+                LinkIntents.desired(step, snapshot, nextHops)));
     }
 
     /** Includes listeners whose pool cannot be served yet: it may still forward with the flows found in the switch. */
@@ -366,10 +368,14 @@ public final class SwitchIntents {
 
     /** Returns the attachment's ports and addresses; empty while the switch or the kernel lacks them. */
     public static Optional<Port> port(StepContext step, SwitchSnapshot snapshot, Attachment attachment) {
+        return port(step.network.view(), snapshot, attachment);
+    }
+
+    /** Returns an attachment's port; empty while the switch or the kernel lacks a part of it. */
+    public static Optional<Port> port(Optional<NetworkView> network, SwitchSnapshot snapshot, Attachment attachment) {
         SwitchPort external = snapshot.ports().get(attachment.port());
         SwitchPort internal = snapshot.ports().get(attachment.interfaceName());
-        Optional<InterfaceAddress> own =
-                step.network.view().map(view -> view.interfaces().get(attachment.interfaceName()));
+        Optional<InterfaceAddress> own = network.map(view -> view.interfaces().get(attachment.interfaceName()));
         if (external == null || own.isEmpty() || (internal == null && !attachment.shared())) {
             return Optional.empty();
         }

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  *
  * <p>Advertisements repeat for some seconds, because frames get lost and hosts may ignore a second change within one
  * second. They restart when another host may have responded for the address: for a gateway when its preferred owner
- * recovers, and for a VIP when any node recovers, a partition heals or a conflict ends.
+ * recovers, for a VIP when any node recovers or a partition heals, and for both when a conflict ends.
  */
 public final class GatewayArp {
     private static final List<Duration> SEND_OFFSETS = List.of(
@@ -112,10 +112,15 @@ public final class GatewayArp {
                 continue;
             }
             // The preferred owner's switch responded to requests while its host was paused.
-            List<MonotonicTime> restarts = gateway.home().equals(step.settings.self())
-                    ? List.of()
-                    : step.gateways.stability().getOrDefault(gateway.home(), NodeStability.NONE).steadySince().stream()
-                            .toList();
+            List<MonotonicTime> restarts = new ArrayList<>();
+            if (!gateway.home().equals(step.settings.self())) {
+                step.gateways
+                        .stability()
+                        .getOrDefault(gateway.home(), NodeStability.NONE)
+                        .steadySince()
+                        .ifPresent(restarts::add);
+            }
+            step.gateways.vips().conflictEndedAt().ifPresent(restarts::add);
             Port own = port.get().port();
             cluster.addressesOf(gateway).stream()
                     .filter(port.get().gateways()::contains)

@@ -52,14 +52,17 @@ public final class NeighbourResolution {
 
     public static void tick(StepContext step) {
         Model model = step.log.cluster().model();
-        SortedSet<NeighbourKey> deleted = deleted(step);
-        if (step.neighbours.coversModel(model) && step.neighbours.deleted().equals(deleted)) {
+        SortedSet<NeighbourKey> additional = deleted(step);
+        step.network
+                .view()
+                .ifPresent(view -> additional.addAll(view.hostRoutes().gateways()));
+        if (step.neighbours.coversModel(model) && step.neighbours.additional().equals(additional)) {
             step.neighbours = step.neighbours.at(model);
         } else {
             SortedMap<NeighbourKey, Neighbour> required = requiredNeighbours(step);
-            deleted.forEach(key -> require(step, required, key, Optional.empty()));
+            additional.forEach(key -> require(step, required, key, Optional.empty()));
             AddressClaims.applyStaticMacs(step, required);
-            step.neighbours = step.neighbours.at(model, deleted, required);
+            step.neighbours = step.neighbours.at(model, additional, required);
             step.network.view().ifPresent(view -> AddressClaims.onKernelTable(step, view));
         }
         if (!step.now.reached(step.neighbours.due()) || !step.now.reached(step.neighbours.nextScan())) {
@@ -230,7 +233,7 @@ public final class NeighbourResolution {
     }
 
     /** Returns the local address with the longest common prefix with the target, which is the one in its subnet. */
-    private static Optional<IpAddress> nearest(SortedSet<IpAddress> own, IpAddress target) {
+    public static Optional<IpAddress> nearest(SortedSet<IpAddress> own, IpAddress target) {
         return own.stream()
                 .filter(address -> address.family() == target.family())
                 .max(Comparator.comparingInt(address -> commonBits(address.bytes(), target.bytes())));

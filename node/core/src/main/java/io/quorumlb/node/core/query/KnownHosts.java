@@ -5,6 +5,7 @@ import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.network.NodeMacs;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.report.state.GatewayReport;
@@ -67,15 +68,8 @@ final class KnownHosts {
                 .findFirst();
     }
 
-    private static Stream<MacAddress> nodeMacs(NodeState state) {
-        Stream<NodeLink> reported = state.gossip().peers().values().stream()
-                .flatMap(KnownHosts::report)
-                .flatMap(report -> report.links().values().stream());
-        Stream<NodeLink> committed =
-                state.cluster().nodeLinks().values().stream().flatMap(links -> links.values().stream());
-        return Stream.concat(
-                interfaces(state).map(InterfaceAddress::mac),
-                Stream.concat(reported, committed).map(NodeLink::mac));
+    static Stream<MacAddress> nodeMacs(NodeState state) {
+        return NodeMacs.of(state.cluster(), state.gossip(), state.network().view());
     }
 
     private static Stream<InterfaceAddress> interfaces(NodeState state) {

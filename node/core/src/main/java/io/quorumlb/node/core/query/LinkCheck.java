@@ -6,7 +6,6 @@ import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeState;
 import java.util.Collections;
 import java.util.Optional;
@@ -15,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks a configuration change against what only the nodes know: which links are shared, and which addresses their
- * hosts and neighbours have. It looks only at what the change adds, so an existing conflict blocks no other write.
+ * hosts have. It looks only at what the change adds, so an existing conflict blocks no other write.
  */
 public final class LinkCheck {
     private final NodeState state;
@@ -77,25 +76,8 @@ public final class LinkCheck {
                 .map(node ->
                         "%s is in use by node '%s': gateway and source addresses move between nodes, so choose one that no host has"
                                 .formatted(address, node))
-                .or(() -> Optional.ofNullable(state.settings().segments().get(segment.name()))
-                        .flatMap(link -> neighbourConflict(state, link, address)))
                 .map(message -> new Conflict(
                         ObjectKind.SEGMENT, segment.name(), gateway ? "gateways" : "source_addresses", message));
-    }
-
-    /** Returns a message that starts with the address, if a host on the link had it when the kernel last checked. */
-    static Optional<String> neighbourConflict(NodeState state, Attachment link, IpAddress address) {
-        return KnownHosts.neighbour(state, link, address)
-                .map(mac ->
-                        ("%s is in use by a host (%s) on %s, which would become unreachable; choose an unused address."
-                                        + " If that host has released it, run 'ip neigh del %s dev %s' on node '%s'")
-                                .formatted(
-                                        address,
-                                        mac,
-                                        link.interfaceName(),
-                                        address,
-                                        link.interfaceName(),
-                                        state.settings().self()));
     }
 
     private Optional<Conflict> checkModes() {

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /**
  * Checks an address before it becomes a VIP, because announcing it would cut off any host that uses it. The check knows
- * only configured addresses and direct neighbours. The configured VIP prefixes protect hosts behind the next hop.
+ * only the addresses of nodes and next hops; {@link AddressInUse} covers the other hosts of a link. The configured VIP prefixes protect hosts behind the next hop.
  */
 public final class VipCheck {
     private VipCheck() {}
@@ -31,11 +31,7 @@ public final class VipCheck {
         }
         return describeOwner(state, vip)
                 .map(owner -> "VIP %s is in use by %s, which would become unreachable; choose an unused address"
-                        .formatted(vip, owner))
-                .or(() -> state.settings().segments().values().stream()
-                        .flatMap(link -> LinkCheck.neighbourConflict(state, link, vip).stream())
-                        .findFirst()
-                        .map("VIP "::concat));
+                        .formatted(vip, owner));
     }
 
     /**
@@ -65,10 +61,6 @@ public final class VipCheck {
         if (settings.nextHops().containsValue(address)) {
             return Optional.of("the next hop of node '%s'".formatted(settings.self()));
         }
-        return KnownHosts.node(state, address)
-                .map("node '%s'"::formatted)
-                .or(() -> KnownHosts.neighbour(state, settings.uplink(), address)
-                        .filter(_ -> !settings.segments().containsValue(settings.uplink()))
-                        .map("a host (%s) on the uplink network"::formatted));
+        return KnownHosts.node(state, address).map("node '%s'"::formatted);
     }
 }

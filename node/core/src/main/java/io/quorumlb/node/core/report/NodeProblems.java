@@ -11,6 +11,7 @@ import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.network.AttachmentCheck;
 import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.network.SharedLinkCheck;
+import io.quorumlb.node.core.network.state.HostRoutes;
 import io.quorumlb.node.core.raft.state.LogHealth;
 import io.quorumlb.node.core.report.state.DoctorFinding;
 import io.quorumlb.node.core.report.state.FindingCode;
@@ -127,6 +128,12 @@ public final class NodeProblems {
             link.conflicts()
                     .forEach(address -> add(FindingCode.ADDRESS_ON_HOST, SharedLinkCheck.describeConflict(address)));
         }
+        if (state.network().view().filter(view -> view.hostRoutes().tooMany()).isPresent()) {
+            add(
+                    FindingCode.ROUTES_IGNORED,
+                    "this host has more than %d routes, so replies ignore them and go to the next hop"
+                            .formatted(HostRoutes.ROUTES_MAX));
+        }
         NetworkPolling.sendFailure(state).ifPresent(message -> add(FindingCode.CANNOT_ASK, message));
         messages.addAll(state.certificates().problems());
     }
@@ -139,11 +146,13 @@ public final class NodeProblems {
         TunnelIntents.overflowProblems(state).forEach(message -> add(FindingCode.POOL_NOT_FORWARDED, message));
         PoolObstacles.of(state).values().forEach(message -> add(FindingCode.POOL_NOT_FORWARDED, message));
         state.announcement().report().exportProblems().forEach(message -> add(FindingCode.VIP_NOT_EXPORTED, message));
-        state.gateways()
-                .vips()
-                .report()
-                .conflicts()
-                .forEach(conflict -> add(FindingCode.VIP_CONFLICT, conflict.describe()));
+        state.gateways().vips().report().conflicts().forEach(conflict -> {
+            if (state.cluster().model().hasVip(conflict.vip())) {
+                add(FindingCode.VIP_CONFLICT, conflict.describe());
+            } else {
+                add(FindingCode.ADDRESS_CONFLICT, conflict.describeForSource());
+            }
+        });
         state.service().blind().forEach((node, blind) -> add(node.value(), FindingCode.BLIND_NODE, blind.message()));
         String leaveReason = state.service().wantsOut();
         if (!leaveReason.isEmpty() && state.cluster().inService(state.settings().self())) {

@@ -8,6 +8,7 @@ import io.quorumlb.node.core.gateway.PeerPathProbe;
 import io.quorumlb.node.core.install.state.SwitchSetup;
 import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.network.AddressRedirects;
+import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.report.state.GatewayReport;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.SwitchReport;
@@ -73,7 +74,12 @@ public final class ReportBuilder {
                 answersFor,
                 uplinkAddresses(state),
                 links(state),
-                state.gateways().vips().report());
+                state.gateways().vips().report(),
+                state.network()
+                        .view()
+                        .map(view ->
+                                view.interfaces().get(state.settings().uplink().interfaceName()))
+                        .map(InterfaceAddress::mac));
     }
 
     private static SortedMap<String, NodeLink> links(NodeState state) {

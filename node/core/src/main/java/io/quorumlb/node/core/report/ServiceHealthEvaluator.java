@@ -134,6 +134,7 @@ public final class ServiceHealthEvaluator {
             }
             vip.conflicts().forEach(conflict -> reasons.add(conflict.describe()));
         });
+        reasons.addAll(vips.otherConflicts(listener));
         List<String> missing = state.settings().nodes().stream()
                 .filter(node -> !nodes.contains(node)
                         && !JoinProgress.isJoining(state, node)

@@ -1,5 +1,7 @@
 package io.quorumlb.node.core.report;
 
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.ownership.VipOwner;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Evaluates the status of owned VIPs from the committed state and their owners' reports. */
 public final class VipHealthEvaluator {
@@ -80,6 +83,40 @@ public final class VipHealthEvaluator {
                         "its owner %s %s%s".formatted(node, problem, withoutQuorum()),
                         conflicts))
                 .orElseGet(() -> new VipHealth(vip, owner, State.ANSWERED, "", conflicts));
+    }
+
+    /**
+     * Returns the conflicts that harm a listener, besides those of its owned VIP: on a VIP that BGP announces, and on the
+     * addresses to which its members reply.
+     */
+    public List<String> otherConflicts(Listener listener) {
+        Model model = state.cluster().model();
+        return state.settings().nodes().stream()
+                .flatMap(node -> view(node).freshReport().stream())
+                .flatMap(report -> report.gateways().vips().conflicts().stream())
+                .flatMap(conflict -> {
+                    if (conflict.vip().equals(listener.vip())) {
+                        return model.needsRoute(listener.vip()) ? Stream.of(conflict.describe()) : Stream.empty();
+                    }
+                    return receivesReplies(model, listener, conflict.vip())
+                            ? Stream.of(conflict.describeForSource())
+                            : Stream.empty();
+                })
+                .distinct()
+                .toList();
+    }
+
+    private static boolean receivesReplies(Model model, Listener listener, IpAddress address) {
+        return address.family() == listener.vip().family()
+                && model.pools()
+                        .find(listener.poolId())
+                        .filter(pool -> !pool.forwarding().returnsDirectly())
+                        .isPresent()
+                && model.segmentOf(address)
+                        .filter(segment -> segment.nodeWith(address).isPresent()
+                                && model.presentMembersOf(listener.poolId()).stream()
+                                        .anyMatch(member -> member.segmentId() == segment.id()))
+                        .isPresent();
     }
 
     /** Returns the reason why the owner does not serve the VIP, as a predicate; empty if it does. */

@@ -33,7 +33,7 @@ public final class VipVerification {
             return;
         }
         step.datapath.verified().ifPresent(verified -> {
-            var inputs = DecisionInputs.of(step.log.cluster(), verified);
+            var inputs = DecisionInputs.of(step.log.cluster(), verified, step.network.view());
             if (!inputs.isSameAs(before.verifiedInputs())) {
                 VipOwnerState after = verify(step, verified);
                 step.gateways = step.gateways.withVips(after.withVerifiedInputs(inputs));
@@ -85,10 +85,12 @@ public final class VipVerification {
         }
         long revision = limit == Long.MAX_VALUE ? cluster.ownership().lastRevision() : Math.min(newest, limit);
         SortedMap<VipConflict, Long> conflicts = new TreeMap<>(before.conflictRounds());
-        conflicts.keySet().removeIf(conflict -> !answered.containsKey(conflict.vip()));
+        SortedMap<IpAddress, String> watched = AddressConflicts.watched(step, verified, answered);
+        conflicts.keySet().removeIf(conflict -> !watched.containsKey(conflict.vip()));
         return before.with()
                 .report(new VipReport(revision, withdrawn, yielded, List.of()))
                 .answered(answered)
+                .watched(watched)
                 .build()
                 .withConflicts(conflicts);
     }

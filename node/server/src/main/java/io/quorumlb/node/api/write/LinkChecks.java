@@ -1,5 +1,6 @@
 package io.quorumlb.node.api.write;
 
+import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.model.Model;
@@ -29,12 +30,15 @@ public final class LinkChecks {
      */
     public static void require(NodeState state, Command command, Model after) {
         LinkCheck.conflict(state, after).ifPresent(conflict -> {
-            String path = "%s[%s]".formatted(conflict.kind().plural(), conflict.name());
-            throw command instanceof Command.Batch
-                    ? ApiErrors.invalid(path + "." + conflict.field(), path + ": " + conflict.message())
-                    : ApiErrors.invalid(
-                            conflict.kind().name().toLowerCase(Locale.ROOT) + "." + conflict.field(),
-                            conflict.message());
+            throw rejection(command, conflict);
         });
+    }
+
+    static StatusRuntimeException rejection(Command command, LinkCheck.Conflict conflict) {
+        String path = "%s[%s]".formatted(conflict.kind().plural(), conflict.name());
+        return command instanceof Command.Batch
+                ? ApiErrors.invalid(path + "." + conflict.field(), path + ": " + conflict.message())
+                : ApiErrors.invalid(
+                        conflict.kind().name().toLowerCase(Locale.ROOT) + "." + conflict.field(), conflict.message());
     }
 }

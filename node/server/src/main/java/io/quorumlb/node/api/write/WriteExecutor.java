@@ -25,6 +25,7 @@ import io.quorumlb.proto.v1.WriteOptions;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -47,17 +48,31 @@ public final class WriteExecutor {
     private final StateWatch watch;
     private final ReadConsistency reads;
     private final WriteProposer writes;
+    private final AddressGate addresses;
 
-    public WriteExecutor(StateWatch watch, ReadConsistency reads, WriteProposer writes) {
+    public WriteExecutor(StateWatch watch, ReadConsistency reads, WriteProposer writes, AddressGate addresses) {
         this.watch = watch;
         this.reads = reads;
         this.writes = writes;
+        this.addresses = addresses;
     }
 
     /** Plans a write from the current state, or rejects it with a {@link StatusRuntimeException}. */
     @FunctionalInterface
     public interface Planner<Q> {
         WritePlan plan(Q request, Origin origin) throws InterruptedException;
+    }
+
+    /** Plans and checks a request like {@link #execute}, and returns its response without committing it. */
+    public <Q extends Message, A> A dryRun(WriteMethod<Q, A> method, Q request, Planner<Q> planner)
+            throws InterruptedException {
+        WriteOptions options = method.options(request);
+        // A dry run is never a retry, whatever request ID it has.
+        Origin origin = Commands.origin(options, "")
+                .withRequest(new RequestId(UUID.randomUUID().toString()));
+        WritePlan plan = planner.plan(request, origin);
+        var _ = addresses.check(options, origin).require(plan.command());
+        return method.dryRunResponse(plan);
     }
 
     /** Commits a request, unless an earlier attempt did, and returns its response. */
@@ -69,6 +84,7 @@ public final class WriteExecutor {
         List<String> digests = Stream.concat(Stream.of(origin.content()), levelOneDigest.stream())
                 .toList();
         boolean confirmed = false;
+        AddressGate.Check addressCheck = addresses.check(options, origin);
         for (int attempt = 1; ; attempt++) {
             ClusterState planned = watch.current().cluster();
             Optional<Outcome.Done> applied = applied(origin.request(), digests);
@@ -78,6 +94,14 @@ public final class WriteExecutor {
             WritePlan plan;
             try {
                 plan = planner.plan(request, origin);
+                boolean waited = switch (addressCheck.require(plan.command())) {
+                    case IMMEDIATE -> false;
+                    case PROBED -> true;
+                    case UNKNOWN -> attempt == 1 && catchUp();
+                };
+                if (waited && isOutdated(planned)) {
+                    continue;
+                }
             } catch (StatusRuntimeException rejection) {
                 // This node may lack the write that makes the request valid, such as the creation of its pool.
                 if (!confirmed && dependsOnState(rejection) && catchUp()) {
@@ -98,6 +122,7 @@ public final class WriteExecutor {
             Command.Requested entry = entry(plan, origin, levelOne);
             switch (plan.simulated() ? writes.propose(entry) : checkAndPropose(entry)) {
                 case Outcome.Done done -> {
+                    addressCheck.onCommitted();
                     return response(method, origin, done, Optional.of(plan));
                 }
                 case Outcome.Rejected rejection

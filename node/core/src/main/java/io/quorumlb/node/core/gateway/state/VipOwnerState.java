@@ -17,11 +17,12 @@ import java.util.TreeMap;
  *
  * @param report its report, as of the last verification
  * @param answered the VIPs for which its switch answered at that verification, each with its interface name
+ * @param watched all addresses that it answered for on a link, which are polled for conflicts, likewise
  * @param verifiedInputs the inputs of that verification
  * @param conflictRounds for each conflict in the report, the poll round in which the other host last answered
  * @param conflictEndedAt the last time at which a conflict ended
  * @param round the number of the current poll round
- * @param polled the last VIP that this round has polled; empty between rounds
+ * @param polled the last address that this round has polled; empty between rounds
  * @param nextRound the earliest start of the next round
  * @param nextPoll the earliest time of the next requests
  */
@@ -29,6 +30,7 @@ import java.util.TreeMap;
 public record VipOwnerState(
         VipReport report,
         SortedMap<IpAddress, String> answered,
+        SortedMap<IpAddress, String> watched,
         DecisionInputs verifiedInputs,
         SortedMap<VipConflict, Long> conflictRounds,
         Optional<MonotonicTime> conflictEndedAt,
@@ -39,12 +41,14 @@ public record VipOwnerState(
         implements VipOwnerStateBuilder.With {
     public VipOwnerState {
         answered = Collections.unmodifiableSortedMap(answered);
+        watched = Collections.unmodifiableSortedMap(watched);
         conflictRounds = Collections.unmodifiableSortedMap(conflictRounds);
     }
 
     public static VipOwnerState initial(MonotonicTime now) {
         return new VipOwnerState(
                 VipReport.NONE,
+                new TreeMap<>(),
                 new TreeMap<>(),
                 DecisionInputs.NOTHING,
                 new TreeMap<>(),

@@ -18,7 +18,7 @@ import java.util.TreeSet;
  * hosts never add an entry.
  *
  * @param model the configuration from which the addresses were taken; empty before the first
- * @param deleted the addresses of deleted members that still have connections
+ * @param additional the addresses of deleted members that still have connections, and the gateways of the host's routes
  * @param byKey the state of each neighbour
  * @param requestBudget the rate limit for ARP and ND requests
  * @param nextScan the earliest time of the next scan
@@ -29,7 +29,7 @@ import java.util.TreeSet;
 @RecordBuilder
 public record KnownNeighbours(
         Optional<Model> model,
-        SortedSet<NeighbourKey> deleted,
+        SortedSet<NeighbourKey> additional,
         SortedMap<NeighbourKey, Neighbour> byKey,
         TokenBucket requestBudget,
         MonotonicTime nextScan,
@@ -38,7 +38,7 @@ public record KnownNeighbours(
         long version)
         implements KnownNeighboursBuilder.With {
     public KnownNeighbours {
-        deleted = Collections.unmodifiableSortedSet(deleted);
+        additional = Collections.unmodifiableSortedSet(additional);
         byKey = Collections.unmodifiableSortedMap(byKey);
     }
 
@@ -53,11 +53,11 @@ public record KnownNeighbours(
                 .flatMap(Neighbour::mac);
     }
 
-    /** Returns a table with exactly these neighbours, taken from a configuration and its deleted members. */
+    /** Returns a table with exactly these neighbours, taken from a configuration and the additional addresses. */
     public KnownNeighbours at(
-            Model other, SortedSet<NeighbourKey> nowDeleted, SortedMap<NeighbourKey, Neighbour> others) {
+            Model other, SortedSet<NeighbourKey> nowAdditional, SortedMap<NeighbourKey, Neighbour> others) {
         return with().model(Optional.of(other))
-                .deleted(nowDeleted)
+                .additional(nowAdditional)
                 .byKey(others)
                 .due(nextScan)
                 .version(version + 1)

@@ -16,13 +16,15 @@ import java.util.TreeMap;
  * @param routes BIRD's exports; empty on a node without BIRD, as in the development cluster
  * @param sharedLinks the tc filters of the shared links, by interface name
  * @param conntrackCrowded whether the kernel's conntrack table is running out of room
+ * @param hostRoutes the host's routes on these interfaces
  */
 public record NetworkView(
         SortedMap<String, InterfaceAddress> interfaces,
         SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours,
         Optional<RouteExports> routes,
         SortedMap<String, SharedLinkView> sharedLinks,
-        boolean conntrackCrowded) {
+        boolean conntrackCrowded,
+        HostRoutes hostRoutes) {
     public NetworkView {
         sharedLinks = Collections.unmodifiableSortedMap(new TreeMap<>(sharedLinks));
         interfaces = Collections.unmodifiableSortedMap(new TreeMap<>(interfaces));
@@ -36,7 +38,7 @@ public record NetworkView(
             SortedMap<String, InterfaceAddress> interfaces,
             SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours,
             Optional<RouteExports> routes) {
-        this(interfaces, neighbours, routes, new TreeMap<>(), false);
+        this(interfaces, neighbours, routes, new TreeMap<>(), false, HostRoutes.NONE);
     }
 
     /** Creates a view of the kernel alone. */
@@ -48,16 +50,21 @@ public record NetworkView(
 
     /** Returns this view with BIRD's exports. */
     public NetworkView withRoutes(RouteExports exports) {
-        return new NetworkView(interfaces, neighbours, Optional.of(exports), sharedLinks, conntrackCrowded);
+        return new NetworkView(interfaces, neighbours, Optional.of(exports), sharedLinks, conntrackCrowded, hostRoutes);
     }
 
     /** Returns this view with the state of the shared links. */
     public NetworkView withSharedLinks(SortedMap<String, SharedLinkView> links) {
-        return new NetworkView(interfaces, neighbours, routes, links, conntrackCrowded);
+        return new NetworkView(interfaces, neighbours, routes, links, conntrackCrowded, hostRoutes);
     }
 
     /** Returns this view with the state of the kernel's conntrack table. */
     public NetworkView withConntrackCrowded(boolean crowded) {
-        return new NetworkView(interfaces, neighbours, routes, sharedLinks, crowded);
+        return new NetworkView(interfaces, neighbours, routes, sharedLinks, crowded, hostRoutes);
+    }
+
+    /** Returns this view with the host's routes. */
+    public NetworkView withHostRoutes(HostRoutes others) {
+        return new NetworkView(interfaces, neighbours, routes, sharedLinks, conntrackCrowded, others);
     }
 }

@@ -37,11 +37,25 @@ public enum FindingCode {
     VIP_CONFLICT(
             "vip-conflict",
             Severity.ERROR,
-            "A host outside the cluster also answers ARP/ND for an owned VIP, so some clients bypass the load"
+            "A host outside the cluster also answers ARP/ND for a VIP, so some clients bypass the load"
                     + " balancer. The owner keeps answering.",
             "Remove the address from the host with that MAC address, or choose another VIP. A member of a direct pool"
                     + " must have the VIP on its loopback interface only, with arp_ignore=1 and arp_announce=2. The"
                     + " finding clears within 15 s."),
+    ADDRESS_CONFLICT(
+            "address-conflict",
+            Severity.ERROR,
+            "A host outside the cluster also answers ARP/ND for a gateway or source NAT address, so some replies of"
+                    + " the members go to that host and their connections fail. The node keeps answering.",
+            "Remove the address from the host with that MAC address, or give the node an unused one with"
+                    + " 'lbctl segment set'. The finding clears within 15 s."),
+    ROUTES_IGNORED(
+            "routes-ignored",
+            Severity.WARNING,
+            "The host has more than 1,000 routes through gateways on the node's links, or more than 10,000 in all."
+                    + " The node follows none of them, so clients behind another router than the next hop may get no"
+                    + " replies.",
+            "Summarise the routes, or give the next hop a route to those clients."),
     SWITCH_UNREACHABLE(
             "switch-unreachable",
             Severity.ERROR,

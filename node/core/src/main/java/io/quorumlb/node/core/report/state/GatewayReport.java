@@ -3,7 +3,9 @@ package io.quorumlb.node.core.report.state;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -17,7 +19,8 @@ import java.util.TreeSet;
  * @param servedGateways the gateway addresses for which its switch is verified to respond
  * @param uplinkAddresses its local addresses on the uplink
  * @param links its links by segment name
- * @param vips the VIPs that it owns
+ * @param vips the VIPs that it owns, and the conflicts on all addresses that it answers for
+ * @param uplinkMac its MAC address on the uplink; empty if its version does not report it
  */
 public record GatewayReport(
         SortedMap<String, IpAddress> addresses,
@@ -25,7 +28,8 @@ public record GatewayReport(
         SortedSet<IpAddress> servedGateways,
         SortedSet<IpAddress> uplinkAddresses,
         SortedMap<String, NodeLink> links,
-        VipReport vips) {
+        VipReport vips,
+        Optional<MacAddress> uplinkMac) {
     /** The empty report. */
     public static final GatewayReport NONE =
             new GatewayReport(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
@@ -44,6 +48,6 @@ public record GatewayReport(
             SortedSet<NodeId> responding,
             SortedSet<IpAddress> servedGateways,
             SortedSet<IpAddress> uplinkAddresses) {
-        this(addresses, responding, servedGateways, uplinkAddresses, new TreeMap<>(), VipReport.NONE);
+        this(addresses, responding, servedGateways, uplinkAddresses, new TreeMap<>(), VipReport.NONE, Optional.empty());
     }
 }

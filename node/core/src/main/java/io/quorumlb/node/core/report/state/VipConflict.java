@@ -6,7 +6,7 @@ import io.quorumlb.net.MacAddress;
 import java.util.Comparator;
 
 /**
- * A host outside the cluster that answers ARP/ND for an owned VIP.
+ * A host outside the cluster that answers ARP/ND for a VIP, gateway address or source address.
  *
  * @param vip the address
  * @param mac the host's MAC address
@@ -22,7 +22,13 @@ public record VipConflict(IpAddress vip, MacAddress mac, String member) implemen
         return ORDER.compare(this, other);
     }
 
-    /** Returns the conflict as a message for operators. */
+    /** Returns the message for a conflict on a gateway or source address. */
+    public String describeForSource() {
+        return "%s also answers for gateway or source address %s"
+                .formatted(member.isEmpty() ? "host " + mac : "member %s (%s)".formatted(member, mac), vip);
+    }
+
+    /** Returns the message for a conflict on a VIP. */
     public String describe() {
         if (member.isEmpty()) {
             return "host %s also answers for VIP %s".formatted(mac, vip);

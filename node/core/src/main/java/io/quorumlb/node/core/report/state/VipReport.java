@@ -14,7 +14,7 @@ import java.util.TreeSet;
  *     verification and while the switch is unreachable
  * @param withdrawn its VIPs for which the switch does not answer because they are withdrawn
  * @param yielded its VIPs for which the switch has stopped answering because a peer claimed a higher revision
- * @param conflicts the hosts outside the cluster that answer for its VIPs
+ * @param conflicts the hosts outside the cluster that answer for its VIPs, gateway addresses or source addresses
  */
 public record VipReport(
         long verifiedRevision,

@@ -1,10 +1,12 @@
 package io.quorumlb.node.core.vip;
 
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gateway.state.VipOwnerState;
+import io.quorumlb.node.core.gossip.state.PeerRecord;
 import io.quorumlb.node.core.network.NeighbourResolution;
+import io.quorumlb.node.core.network.NodeMacs;
 import io.quorumlb.node.core.network.state.NeighbourKey;
 import io.quorumlb.node.core.report.state.VipConflict;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -12,6 +14,7 @@ import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.ovs.packet.NeighbourUpdate;
+import io.quorumlb.ovs.pipeline.SwitchIntent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -21,13 +24,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Detects hosts outside the cluster that answer for this node's VIPs. The owner resolves each VIP as a client would,
- * and reports every response from a MAC address that is no node's. Ownership never changes because of one.
+ * Detects hosts outside the cluster that answer for this node's VIPs, gateway addresses or source addresses. The node
+ * resolves each as a neighbour would, and reports every response from a MAC address that is no node's. Ownership never
+ * changes because of one.
  */
-public final class VipConflicts {
+public final class AddressConflicts {
     private static final Duration ROUND = Duration.ofSeconds(5);
 
-    /** Limits the requests to 200 per second. With more than 1,000 VIPs a round takes longer. */
+    /** Limits the requests to 200 per second. With more than 1,000 addresses a round takes longer. */
     private static final Duration BATCH_PERIOD = Duration.ofMillis(100);
 
     private static final int BATCH = 20;
@@ -40,26 +44,63 @@ public final class VipConflicts {
 
     private static final int CONFLICTS_PER_VIP_MAX = 8;
 
-    private VipConflicts() {}
+    /** From this feature level on, the nodes know each other's MAC addresses. */
+    private static final int LINKS_LEVEL = 2;
+
+    private AddressConflicts() {}
+
+    /**
+     * Returns the addresses that the switch answers for, each with its interface. A VIP that BGP announces counts only
+     * inside the uplink's network, because no host resolves it otherwise.
+     */
+    static SortedMap<IpAddress, String> watched(
+            StepContext step, SwitchIntent verified, SortedMap<IpAddress, String> ownedVips) {
+        SortedMap<IpAddress, String> watched = new TreeMap<>(ownedVips);
+        if (step.log.cluster().featureLevel() < LINKS_LEVEL) {
+            return watched;
+        }
+        verified.segments()
+                .forEach((name, port) -> Optional.ofNullable(
+                                step.settings.segments().get(name))
+                        .ifPresent(link ->
+                                port.gateways().forEach(address -> watched.put(address, link.interfaceName()))));
+        String uplink = step.settings.uplink().interfaceName();
+        Model model = step.log.cluster().model();
+        step.network.view().filter(_ -> step.settings.bgp()).ifPresent(view -> {
+            List<InterfacePrefix> networks = view.hostRoutes().networks(uplink);
+            verified.listeners().stream()
+                    .map(SwitchIntent.ServedListener::vip)
+                    .filter(vip -> networks.stream().anyMatch(network -> network.contains(vip))
+                            && model.needsRoute(vip)
+                            && !model.disabledVips().contains(vip))
+                    .forEach(vip -> watched.put(vip, uplink));
+        });
+        return watched;
+    }
 
     public static void onUpdates(StepContext step, List<NeighbourUpdate> updates) {
         for (NeighbourUpdate update : updates) {
             if (update.origin() == NeighbourUpdate.Origin.NETWORK
                     && update.interfaceName()
-                            .equals(step.gateways.vips().answered().get(update.address()))
-                    && !isNode(step, update.mac())) {
+                            .equals(step.gateways.vips().watched().get(update.address()))
+                    && !mayBeNode(step, update)) {
                 onForeignResponse(step, update);
             }
         }
     }
 
-    private static boolean isNode(StepContext step, MacAddress mac) {
-        return step.log.cluster().nodeLinks().values().stream()
-                        .flatMap(links -> links.values().stream())
-                        .anyMatch(link -> link.mac().equals(mac))
-                || step.network.view().stream()
-                        .flatMap(view -> view.interfaces().values().stream())
-                        .anyMatch(own -> own.mac().equals(mac));
+    /** Every node answers for a VIP that BGP announces, so a response proves nothing while a node's MAC address is unknown. */
+    private static boolean mayBeNode(StepContext step, NeighbourUpdate update) {
+        Model model = step.log.cluster().model();
+        return NodeMacs.of(step.log.cluster(), step.gossip, step.network.view()).anyMatch(update.mac()::equals)
+                || (model.segmentOf(update.address()).isEmpty()
+                        && step.settings.nodes().stream()
+                                .filter(node -> !node.equals(step.settings.self()))
+                                .anyMatch(node -> Optional.ofNullable(
+                                                step.gossip.peers().get(node))
+                                        .flatMap(PeerRecord::report)
+                                        .flatMap(report -> report.gateways().uplinkMac())
+                                        .isEmpty()));
     }
 
     private static void onForeignResponse(StepContext step, NeighbourUpdate update) {
@@ -81,13 +122,24 @@ public final class VipConflicts {
         conflicts.put(conflict, state.round());
         step.gateways = step.gateways.withVips(state.withConflicts(conflicts));
         if (!known.equals(Optional.of(conflict))) {
-            step.logEvent(
-                    Severity.WARNING,
-                    "vip-conflict",
-                    "another host answers for a VIP vip=%s mac=%s member=%s",
-                    conflict.vip(),
-                    conflict.mac(),
-                    conflict.member().isEmpty() ? "none" : conflict.member());
+            String member = conflict.member().isEmpty() ? "none" : conflict.member();
+            if (step.log.cluster().model().hasVip(conflict.vip())) {
+                step.logEvent(
+                        Severity.WARNING,
+                        "vip-conflict",
+                        "another host answers for a VIP vip=%s mac=%s member=%s",
+                        conflict.vip(),
+                        conflict.mac(),
+                        member);
+            } else {
+                step.logEvent(
+                        Severity.WARNING,
+                        "address-conflict",
+                        "another host answers for a gateway or source address address=%s mac=%s member=%s",
+                        conflict.vip(),
+                        conflict.mac(),
+                        member);
+            }
             step.dirty = true;
         }
     }
@@ -110,14 +162,14 @@ public final class VipConflicts {
 
     public static void tick(StepContext step) {
         VipOwnerState state = step.gateways.vips();
-        if (state.answered().isEmpty() || !step.now.reached(state.nextPoll())) {
+        if (state.watched().isEmpty() || !step.now.reached(state.nextPoll())) {
             return;
         }
         if (state.polled().isEmpty()) {
             state = startRound(step, state);
         }
         Optional<IpAddress> polled = state.polled();
-        List<NeighbourKey> batch = polled.map(state.answered()::tailMap).orElse(state.answered()).entrySet().stream()
+        List<NeighbourKey> batch = polled.map(state.watched()::tailMap).orElse(state.watched()).entrySet().stream()
                 .filter(vip -> !polled.equals(Optional.of(vip.getKey())))
                 .limit(BATCH)
                 .map(vip -> new NeighbourKey(vip.getValue(), vip.getKey()))
@@ -143,6 +195,13 @@ public final class VipConflicts {
         state.conflictRounds().forEach((conflict, round) -> {
             if (state.round() - round < SILENT_ROUNDS) {
                 conflicts.put(conflict, round);
+            } else if (!step.log.cluster().model().hasVip(conflict.vip())) {
+                step.logEvent(
+                        Severity.INFO,
+                        "address-conflict-ended",
+                        "the other host no longer answers for the gateway or source address address=%s mac=%s",
+                        conflict.vip(),
+                        conflict.mac());
             } else {
                 step.logEvent(
                         Severity.INFO,

@@ -1,0 +1,109 @@
+package io.quorumlb.node.core.forwarding;
+
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.net.InterfacePrefix;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.network.AttachmentCheck;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.network.state.HostRoutes;
+import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.pipeline.ClientRoute;
+import io.quorumlb.ovs.pipeline.ClientRouteFlows;
+import io.quorumlb.ovs.pipeline.Links;
+import io.quorumlb.ovs.pipeline.Port;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Computes the {@link Links} of a node's intent. */
+final class LinkIntents {
+    /** Below this feature level a node may return to a release that knows no VLAN match. */
+    private static final int VLAN_LEVEL = 3;
+
+    private final StepContext step;
+    private final SwitchSnapshot snapshot;
+    private final SortedMap<IpFamily, MacAddress> nextHops;
+
+    private LinkIntents(StepContext step, SwitchSnapshot snapshot, SortedMap<IpFamily, MacAddress> nextHops) {
+        this.step = step;
+        this.snapshot = snapshot;
+        this.nextHops = nextHops;
+    }
+
+    static Links desired(StepContext step, SwitchSnapshot snapshot, SortedMap<IpFamily, MacAddress> nextHops) {
+        var intents = new LinkIntents(step, snapshot, nextHops);
+        Set<Attachment> used = new LinkedHashSet<>(List.of(step.settings.uplink()));
+        step.log.cluster().model().segments().values().stream()
+                .flatMap(segment -> Stream.ofNullable(step.settings.segments().get(segment.name())))
+                .forEach(used::add);
+        boolean vlanAware = step.log.cluster().featureLevel() >= VLAN_LEVEL;
+        return new Links(
+                vlanAware,
+                step.settings.segments().values().stream()
+                        .filter(link -> vlanAware && !link.shared() && !used.contains(link))
+                        .distinct()
+                        .flatMap(link -> SwitchIntents.port(step, snapshot, link).stream())
+                        .toList(),
+                used.stream()
+                        .flatMap(link -> SwitchIntents.port(step, snapshot, link).stream()
+                                .flatMap(port -> intents.routes(link, port).stream()))
+                        .toList());
+    }
+
+    /** Returns a link's routes through another router than its default one, and the more specific routes inside them. */
+    private List<ClientRoute> routes(Attachment link, Port port) {
+        Model model = step.log.cluster().model();
+        HostRoutes host = step.network.view().map(NetworkView::hostRoutes).orElse(HostRoutes.NONE);
+        SortedMap<InterfacePrefix, Optional<IpAddress>> all = new TreeMap<>(host.on(link.interfaceName()));
+        // A route through the cluster's own address would send a reply in a circle.
+        all.values()
+                .removeIf(gateway -> gateway.filter(address -> model.hasVip(address)
+                                || model.segmentOf(address)
+                                        .flatMap(segment -> segment.nodeWith(address))
+                                        .isPresent())
+                        .isPresent());
+        if (all.values().stream().allMatch(Optional::isEmpty)) {
+            return List.of();
+        }
+        Collection<IpAddress> defaults = link.equals(step.settings.uplink())
+                ? AttachmentCheck.nextHops(step.settings, model).values()
+                : List.of();
+        SortedMap<InterfacePrefix, MacAddress> installed =
+                ClientRouteFlows.installed(snapshot.sharedFlows(), port.number());
+        List<ClientRoute> routes = new ArrayList<>();
+        Optional<InterfacePrefix> outermost = Optional.empty();
+        for (var route : all.entrySet()) {
+            InterfacePrefix prefix = route.getKey();
+            Optional<IpAddress> gateway = route.getValue();
+            outermost = outermost
+                    .filter(outer -> outer.contains(prefix.address()))
+                    .or(() -> gateway.filter(address -> !defaults.contains(address))
+                            .map(_ -> prefix));
+            if (outermost.isPresent()) {
+                Optional<MacAddress> nextHop =
+                        Optional.ofNullable(nextHops.get(prefix.address().family()));
+                // An unresolved router keeps its installed MAC address, so that a restarted controller changes no flow.
+                routes.add(new ClientRoute(
+                        port.number(),
+                        prefix,
+                        gateway.flatMap(address -> defaults.contains(address)
+                                ? nextHop
+                                : step.neighbours
+                                        .mac(link.interfaceName(), address)
+                                        .or(() -> Optional.ofNullable(installed.get(prefix))
+                                                .filter(mac -> !nextHop.equals(Optional.of(mac)))))));
+            }
+        }
+        return routes;
+    }
+}
