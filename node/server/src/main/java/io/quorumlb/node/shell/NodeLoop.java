@@ -14,11 +14,15 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** A node's event loop: takes events, steps the core, publishes the state and dispatches the effects. */
 public final class NodeLoop {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
     private static final Duration SLOW_STEP = Duration.ofMillis(200);
+
+    /** The total time of slow steps that class loading explains. */
+    private static final Duration WARM_UP = Duration.ofSeconds(3);
 
     private final Inbox inbox;
     private final StateWatch watch;
@@ -26,6 +30,7 @@ public final class NodeLoop {
     private final Consumer<Duration> stepTimes;
     private final LongSupplier nanoTime;
     private final PauseDetector pauseDetector;
+    private Duration slowTime = Duration.ZERO;
 
     /**
      * Creates a loop without starting it.
@@ -82,7 +87,10 @@ public final class NodeLoop {
     private void recordStepTime(Duration took, int events) {
         stepTimes.accept(took);
         if (took.compareTo(SLOW_STEP) > 0) {
-            LOG.warn("slow step took_ms={} events={}", took.toMillis(), events);
+            // The first step of each kind loads its classes, so a few slow steps are normal after a start.
+            slowTime = slowTime.plus(took);
+            LOG.atLevel(slowTime.compareTo(WARM_UP) > 0 ? Level.WARN : Level.INFO)
+                    .log("slow step took_ms={} events={}", took.toMillis(), events);
         }
     }
 }
