@@ -94,6 +94,32 @@ class TableCompletenessTest {
     }
 
     @Test
+    void incompleteTableIsAWarningOnlyOnceAPoolHasServed() {
+        SimCluster fresh = SimCluster.started();
+        fresh.nodes().forEach(node -> node.answering.clear());
+        ClusterFixture.configure(fresh.log);
+        fresh.log.operator(new Command.SetFeatureLevel(2));
+        fresh.log.operator(new Command.SetConnectionTag(7));
+        fresh.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
+        fresh.log.elect(N1);
+        fresh.until(() -> !incompleteLevels(fresh).isEmpty(), LIMIT);
+        assertEquals(List.of(NodeEffect.Severity.INFO), incompleteLevels(fresh));
+
+        sim.nodes().forEach(node -> restartSwitch(node));
+        sim.until(() -> !incompleteLevels(sim).isEmpty(), LIMIT);
+        assertEquals(List.of(NodeEffect.Severity.WARNING), incompleteLevels(sim));
+    }
+
+    private static List<NodeEffect.Severity> incompleteLevels(SimCluster sim) {
+        return sim.nodes().stream()
+                .flatMap(node -> node.wanted(NodeEffect.LogEvent.class).stream())
+                .filter(event -> event.message().contains("has an incomplete connection table"))
+                .map(NodeEffect.LogEvent::severity)
+                .distinct()
+                .toList();
+    }
+
+    @Test
     void deletionOfAllFlowsIsReportedAsOneRepair() {
         n3().ovs.flows.clear();
         n3().deliver(new NodeEvent.FlowsModified());

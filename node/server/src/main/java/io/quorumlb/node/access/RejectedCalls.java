@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The in-memory audit of rejected calls and failed writes: the latest {@value #COUNT_MAX} distinct records. Repeats by
@@ -68,16 +69,19 @@ final class RejectedCalls {
             logged = powerOfTen(record.getCount()) && mayLog(record.getTimeMillis());
         }
         if (logged) {
-            LOG.warn(
-                    "call {} status={} caller='{}' address={} method={} object='{}' times={}: {}",
-                    record.getStatus().equals("OK") ? "served" : "rejected",
-                    record.getStatus(),
-                    record.getCaller(),
-                    record.getAddress(),
-                    record.getMethod(),
-                    record.getObject(),
-                    record.getCount(),
-                    record.getMessage());
+            // A few successful calls that commit nothing are audited here too, such as the join of a node.
+            boolean served = record.getStatus().equals("OK");
+            LOG.atLevel(served ? Level.INFO : Level.WARN)
+                    .log(
+                            "call {} status={} caller='{}' address={} method={} object='{}' times={}: {}",
+                            served ? "served" : "rejected",
+                            record.getStatus(),
+                            record.getCaller(),
+                            record.getAddress(),
+                            record.getMethod(),
+                            record.getObject(),
+                            record.getCount(),
+                            record.getMessage());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.install;
 
+import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.forwarding.TrackedTraffic;
 import io.quorumlb.node.core.install.state.TableGap;
@@ -78,13 +79,22 @@ public final class TableCompleteness {
         TableStatus before = table.report().status();
         if (status != before && status.hasGap()) {
             step.logEvent(
-                    status == TableStatus.INCOMPLETE ? Severity.WARNING : Severity.INFO,
+                    status == TableStatus.INCOMPLETE && hasServed(step.log.cluster())
+                            ? Severity.WARNING
+                            : Severity.INFO,
                     "connection-table-incomplete",
                     "this node %s",
                     report.describeGap().orElseThrow());
         } else if (before.hasGap() && !status.hasGap()) {
             step.logEvent(Severity.INFO, "connection-table-complete", "the connection table is complete");
         }
+    }
+
+    /** Returns true if a pool has ever had an eligible member. Until then there is no connection that a table could lack. */
+    private static boolean hasServed(ClusterState cluster) {
+        return cluster.model().pools().values().stream()
+                .anyMatch(pool -> cluster.generationNumber(pool.id()) > 0
+                        && cluster.emptySince().getOrDefault(pool.id(), 0L) != 1);
     }
 
     /** While a change is installed, the last verified receivers stay. */
