@@ -2,7 +2,6 @@ package io.quorumlb.consensus.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.backup.BackupFile;
 import io.quorumlb.backup.Passphrase;
@@ -12,6 +11,7 @@ import io.quorumlb.proto.v1.ClusterSnapshot;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,9 +20,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class ReleasedBackupTest {
     private static final Passphrase PASSPHRASE = new Passphrase("recorded for the tests");
+    private static final Pattern SECRET = Pattern.compile("/headers\\[Authorization]|/monitor/steps|^/webhooks");
 
     private static List<ReleasedState> formats() {
         return ReleasedState.all().stream().skip(1).toList();
+    }
+
+    /** The backups were taken after the state was recorded, and the replicated clock may have advanced. */
+    private static ClusterSnapshot recorded(ReleasedState released) throws Exception {
+        return released.state().toBuilder().clearClockMillis().build();
     }
 
     private static BackupFile read(ReleasedState released, String file, Optional<Passphrase> passphrase)
@@ -36,7 +42,7 @@ class ReleasedBackupTest {
         BackupFile backup = read(released, "encrypted.backup", Optional.of(PASSPHRASE));
         assertEquals(
                 List.of(),
-                ReleasedState.missing(released.state(), SnapshotCodec.toWire(ClusterBootstrap.state(backup))));
+                ReleasedState.missing(recorded(released), SnapshotCodec.toWire(ClusterBootstrap.state(backup))));
     }
 
     @ParameterizedTest
@@ -44,9 +50,11 @@ class ReleasedBackupTest {
     void plainBackupLacksOnlySecrets(ReleasedState released) throws Exception {
         BackupFile backup = read(released, "plain.backup", Optional.empty());
         ClusterSnapshot restored = SnapshotCodec.toWire(ClusterBootstrap.state(backup));
-        List<String> missing = ReleasedState.missing(released.state(), restored);
+        List<String> missing = ReleasedState.missing(recorded(released), restored);
         assertFalse(missing.isEmpty());
-        assertTrue(missing.stream().allMatch(line -> line.contains("/headers[Authorization]")), missing::toString);
+        assertEquals(
+                List.of(),
+                missing.stream().filter(SECRET.asPredicate().negate()).toList());
         assertFalse(backup.header().leftOut().isEmpty());
     }
 

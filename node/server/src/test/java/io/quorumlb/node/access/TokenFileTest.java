@@ -47,6 +47,13 @@ class TokenFileTest {
     }
 
     @Test
+    void releasedFileWithATenantIsRead() throws IOException {
+        TokenFile file = TokenFile.parse(
+                Files.readString(Path.of("src", "test", "resources", "released", "format-3", "tokens")));
+        assertEquals(3, file.size());
+    }
+
+    @Test
     void firstReleaseFileKeepsItsMeaning() throws IOException {
         TokenFile file = TokenFile.parse(
                 Files.readString(Path.of("src", "test", "resources", "released", "format-1", "tokens")));

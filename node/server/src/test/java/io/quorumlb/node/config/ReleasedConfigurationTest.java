@@ -10,6 +10,8 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.peer.PeerSettings;
+import io.quorumlb.node.setup.SharedLink;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.PortType;
 import java.nio.file.Path;
@@ -152,6 +154,45 @@ class ReleasedConfigurationTest {
     @Test
     void labOfFormat2() throws Exception {
         NodeConfiguration lab = readFormat2("site.yaml");
+        assertEquals(new Attachment("x-uplink", "uplink"), lab.uplink().attachment());
+        assertEquals(Map.of("p2", new Attachment("x-p2", "p2"), "p3", new Attachment("x-p3", "p3")), lab.segments());
+    }
+
+    private static NodeConfiguration readFormat3(String file) throws ConfigurationException {
+        return ConfigurationFile.load(FORMAT_1.resolveSibling("format-3").resolve(file));
+    }
+
+    @Test
+    void fieldsOfFormat3() throws Exception {
+        NodeConfiguration full = readFormat3("full.yaml");
+        assertEquals(ConntrackZones.Range.parse("40000-59999"), full.dataplane().conntrackZones());
+        assertEquals(List.of(new SharedLink("lan", "bond0")), full.sharedLinks());
+        assertEquals(List.of("blue", "lan"), List.copyOf(full.segments().keySet()));
+        assertEquals(full.segments().get("lan"), full.uplink().attachment());
+        assertEquals(Optional.empty(), full.announce());
+        assertEquals(Duration.ofSeconds(2), full.election().max());
+        assertEquals(Path.of("/srv/probe-certificates"), full.probeCertificates());
+        assertEquals(List.of("lb2", "lb2.example"), List.copyOf(full.hostNames()));
+        assertEquals("[192.0.2.128/25, 2001:db8::/64]", full.vipPrefixes().toString());
+    }
+
+    @Test
+    void defaultsOfFormat3() throws Exception {
+        NodeConfiguration written = readFormat3("init.yaml");
+        assertEquals(nodes("192.0.2.", 11, 3), written.nodes());
+        assertEquals(DatapathType.SYSTEM, written.dataplane().datapathType());
+        assertEquals(List.of(new SharedLink("lan", "eth0")), written.sharedLinks());
+        assertEquals(
+                Map.of(IpFamily.IPV4, IpAddress.parse("192.0.2.1"), IpFamily.IPV6, IpAddress.parse("2001:db8::1")),
+                written.uplink().nextHops());
+        assertEquals(Optional.empty(), written.announce());
+        assertEquals(Optional.of(PeerTls.REQUIRE), written.peers().map(PeerSettings::tls));
+        assertEquals(Path.of("/etc/quorumlb/probe-certificates"), written.probeCertificates());
+    }
+
+    @Test
+    void labOfFormat3() throws Exception {
+        NodeConfiguration lab = readFormat3("site.yaml");
         assertEquals(new Attachment("x-uplink", "uplink"), lab.uplink().attachment());
         assertEquals(Map.of("p2", new Attachment("x-p2", "p2"), "p3", new Attachment("x-p3", "p3")), lab.segments());
     }

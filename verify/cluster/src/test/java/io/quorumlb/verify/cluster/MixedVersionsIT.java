@@ -38,7 +38,7 @@ final class MixedVersionsIT {
 
     @Test
     void upgradesFromTheLastRelease(Lab lab) {
-        upgradeFrom(lab, "491c91d4", 1, List.of("require"));
+        upgradeFrom(lab, "b1ed9f01", 2, List.of("require"));
     }
 
     /** The first release had no TLS between nodes, so the upgrade also enables it. */

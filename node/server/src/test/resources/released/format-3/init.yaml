@@ -1,0 +1,53 @@
+# Node configuration. Validate it with 'lbnode --check FILE' and restart the node after a change.
+# Commented-out fields show their default, or an example.
+
+node: n1                                             # ID of this node, one of cluster.nodes
+cluster:
+  id: lb                                             # cluster name, the same on all nodes
+  nodes:                                             # ID and control address of each node
+    - {id: n1, address: 192.0.2.11}
+    - {id: n2, address: 192.0.2.12}
+    - {id: n3, address: 192.0.2.13}
+#ports:
+#  raft: 7401                                        # Raft port, for nodes only
+#  peer: 7402                                        # gossip port, for nodes only
+#  api: 7400                                         # gRPC API port
+#  json: 7403                                        # HTTP API port, used by lbctl and the web UI
+#  http: 7480                                        # health and metrics port
+data: /var/lib/quorumlb                              # data directory: Raft log and snapshots
+ovs:
+  bridge: br-lb                                      # Open vSwitch bridge
+  rundir: /run/openvswitch                           # directory of the Open vSwitch sockets
+dataplane:
+  datapathType: system                               # datapath: userspace (netdev) or kernel (system)
+  #portType: af_packet                               # port type; af_xdp requires the userspace datapath
+  conntrackZones: 40000-59999                        # conntrack zones that this node may use; by default any, chosen by pool ID
+uplink:
+  link: lan                                          # shared link that leads to clients and is a segment too
+  nextHop: 192.0.2.1                                 # IPv4 router towards clients; set nextHop, nextHop6 or both (optional with link)
+  nextHop6: "2001:db8::1"                            # IPv6 router towards clients
+links:                                               # networks that 'lbnode setup' attaches
+  lan:                                               # the segment's name
+    shared: eth0                                     # interface that the host keeps using, with its addresses
+#announce:
+#  birdSocket: /run/bird/bird.ctl                    # BIRD's control socket
+#  vips: /run/quorumlb/vips.conf                     # file of IPv4 VIP routes, included by BIRD; required with nextHop
+#  vips6: /run/quorumlb/vips6.conf                   # file of IPv6 VIP routes, included by BIRD; required with nextHop6
+#  lease: /run/quorumlb/announce-lease               # lease file that shows the watchdog that the controller is alive
+#election:
+#  min: 500ms                                        # minimum election timeout
+#  max: 1000ms                                       # maximum election timeout; greater than min
+access:
+  certificate: /etc/quorumlb/access/node.crt         # server certificate for clients, followed by its chain (PEM)
+  key: /etc/quorumlb/access/node.key                 # private key (PEM: PKCS #8, PKCS #1 or SEC1)
+  clientCa: /etc/quorumlb/access/ca.crt              # CAs that sign client certificates (PEM)
+  #tokens: /etc/quorumlb/access/tokens               # token file with lines of NAME ROLE SHA256
+peers:
+  certificate: /etc/quorumlb/access/node.crt         # certificate that this node presents to other nodes (PEM)
+  key: /etc/quorumlb/access/node.key                 # private key (PEM: PKCS #8, PKCS #1 or SEC1)
+  ca: /etc/quorumlb/access/ca.crt                    # CAs that sign node certificates (PEM)
+  #tls: require                                      # to migrate a running cluster to TLS: accept, then speak, then require
+#probeCertificates: /etc/quorumlb/probe-certificates # directory of the client certificates that health checks may present
+#hostNames: lb1.example lb1                          # host names that browsers may use when there is no access section
+#vipPrefixes: 192.0.2.128/25                         # networks that VIPs must belong to; unrestricted by default
+#socket: /run/quorumlb/api.sock                      # unix socket for local administrators; off disables it
