@@ -69,8 +69,8 @@ test-package: package ## install, upgrade and purge the packages on Debian 12 an
 	@packaging/test-upgrade
 	@packaging/test-upgrade first
 
-test-kernel: build ## run a complete node on the kernel datapath, in an emulated machine (as root)
-	@verify/cluster/kernel/test
+test-kernel: build ## test the default install, three nodes on the kernel datapath (as root); TESTS="Failures drain" selects scenarios
+	@verify/kernel/rig test $(addprefix -k ,$(TESTS))
 
 test-kubernetes: build ## test lbkube with a real API server, kube-proxy and packets (as root); TESTS="Outages" selects scenarios
 	@verify/kubernetes/rig test $(addprefix -k ,$(TESTS))

@@ -1,0 +1,1 @@
+"""The part of the kernel rig that runs in the guest."""

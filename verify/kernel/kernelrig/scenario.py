@@ -1,0 +1,71 @@
+"""The base of all scenarios."""
+
+import unittest
+from collections.abc import Iterable
+from contextlib import AbstractContextManager
+
+from kernelrig import cluster, traffic
+from kernelrig.network import CLIENTS, MEMBERS, Host
+from kernelrig.nodes import N1, NODES, Json, Node
+from kernelrig.system import until
+from kernelrig.traffic import TCP, UDP, Connection, Response, Target
+
+# A member with half of the slots gets none of this many connections once in a billion runs.
+REQUESTS = 30
+
+
+class Scenario(unittest.TestCase):
+    """Starts and ends with a healthy cluster that serves TCP and UDP on cluster.VIP4 and cluster.VIP6."""
+
+    maxDiff = None
+
+    def setUp(self) -> None:
+        self.addCleanup(self.recover, N1.call("Export")["site"])
+
+    @staticmethod
+    def recover(manifest: Json) -> None:
+        """Starts what the scenario has stopped, and reverts its changes of the configuration."""
+        for node in NODES:
+            if not node.running():
+                node.power_on()
+            node.file("/run/services/quorumlb-node.stopped").unlink(missing_ok=True)
+        until("the previous configuration", lambda: N1.call("Apply", {"site": manifest, "prune": True}))
+        cluster.await_healthy()
+
+    @staticmethod
+    def keeping_connections(targets: Iterable[Target] = cluster.TARGETS) -> AbstractContextManager[list[Connection]]:
+        """Fails unless busy and idle TCP connections and UDP flows from both clients survive the block."""
+        return traffic.kept(CLIENTS, targets)
+
+    def assert_served(self, targets: Iterable[Target] = cluster.TARGETS, by: Iterable[Host] = MEMBERS,
+                      clients: Iterable[Host] = CLIENTS) -> list[Response]:
+        """Requires that every new TCP connection and UDP flow succeeds, and that exactly these members respond."""
+        responses = []
+        for target in targets:
+            for client in clients:
+                for protocol in TCP, UDP:
+                    batch = [traffic.request(client, target, protocol) for _ in range(REQUESTS)]
+                    self.assertEqual({member.name for member in by}, {each.member for each in batch}, (client.name, target, protocol))
+                    responses += batch
+        return responses
+
+    @staticmethod
+    def await_serving(*listeners: str) -> None:
+        def serving() -> bool:
+            states = {each["listener"]["name"]: each["state"] for each in N1.call("ListServices")["services"]}
+            return all(states[name] == "SERVICE_STATE_SERVING" for name in listeners)
+
+        until(f"{listeners} to serve", serving, interval=0.5)
+
+    @staticmethod
+    def await_served(targets: Iterable[Target] = cluster.TARGETS, clients: Iterable[Host] = CLIENTS) -> None:
+        until("responses", lambda: [traffic.request(client, target) for target in targets for client in clients])
+
+    @staticmethod
+    def await_failover(failed: Node, *vips: str) -> list[Node]:
+        """Returns the new owner of each VIP."""
+        return [until(f"another owner of {vip}", lambda: None if (node := cluster.owner(vip)) == failed else node) for vip in vips]
+
+    @staticmethod
+    def await_neighbour(host: Host, vip: str, owner: Node) -> None:
+        until(f"{host.name} to send {vip} to {owner.name}", lambda: host.neighbour(vip) == owner.mac)

@@ -1,0 +1,92 @@
+"""The forwarding modes in which members see the client's address."""
+
+from kernelrig import cluster, traffic
+from kernelrig.cluster import lbctl
+from kernelrig.members import PORT
+from kernelrig.network import CLIENTS, LAN, MEMBERS, NEAR, REMOTE_MEMBERS, SENDER, Host
+from kernelrig.nodes import N2, N3
+from kernelrig.scenario import REQUESTS, Scenario
+from kernelrig.system import until
+from kernelrig.traffic import UDP, Target
+
+# Longer than the MTU.
+FRAGMENTED_BYTES = 3000
+TRANSFER_BYTES = 1_000_000
+
+
+class Forwarding(Scenario):
+    def serve(self, vip_number: int, members: tuple[Host, ...], pool: str) -> list[Target]:
+        """Creates a service on a VIP of each family, and prepares the members with the script that lbctl prints."""
+        vips = LAN.both(vip_number)
+        # A tunnel's outer header is always IPv4.
+        addresses = [[member.v4 for member in members], [member.v4 if "tunnel" in pool else f"[{member.v6}]" for member in members]]
+        manifest = ["pools:", *(f"- {{name: p{i}, slots: 256, monitor: tcp, {pool}}}" for i in (0, 1)), "members:"]
+        manifest += [f"- {{name: {member.name}, pool: p{i}, segment: lan, address: '{address}:{PORT}'}}"
+                     for i in (0, 1) for member, address in zip(members, addresses[i])]
+        manifest += ["listeners:", *(f"- {{name: l{i}, vip: '{vips[i]}', protocol: any, pool: p{i}, fragments: true}}" for i in (0, 1))]
+        lbctl("apply -f - --wait committed", "\n".join(manifest))
+        for i in 0, 1:
+            script = lbctl(f"pool member-setup p{i}")
+            for member in members:
+                member.shell(script)
+        self.await_serving("l0", "l1")
+        return [(vip, PORT) for vip in vips]
+
+    def assert_members_see_clients(self, targets: list[Target], members: tuple[Host, ...]) -> None:
+        for client in CLIENTS:
+            sources = {response.source for response in self.assert_served(targets, members, [client])}
+            self.assertEqual({client.v4, client.v6}, sources)
+            for target in targets:
+                self.assertTrue(traffic.echo(client, target, TRANSFER_BYTES), (client.name, target))
+                self.assertTrue(traffic.echo(client, target, FRAGMENTED_BYTES, UDP), (client.name, target))
+
+    def test_direct_return(self) -> None:
+        targets = self.serve(52, MEMBERS, "forwarding: direct")
+        self.assert_members_see_clients(targets, MEMBERS)
+        vips = [vip for vip, _ in targets]
+        cluster.move(N2, *vips)
+        with self.keeping_connections(targets):
+            lbctl(f"member drain --host {MEMBERS[0].v4} --host {MEMBERS[0].v6}")
+            cluster.move(N3, *vips)
+            N3.power_off()
+            self.await_failover(N3, *vips)
+            # UDP has no handshake, so new flows count as old for the first ten seconds of a handover.
+            until("new UDP flows to avoid the drained member", lambda: all(
+                traffic.request(NEAR, target, UDP).member == MEMBERS[1].name for target in targets for _ in range(REQUESTS)), interval=1)
+            self.assert_served(targets, MEMBERS[1:])
+
+    def check_tunnel(self, vip_number: int, kind: str, inner_mtu: int) -> None:
+        for member in REMOTE_MEMBERS:
+            member.run("sysctl", "-w", "net.ipv4.conf.all.rp_filter=1")
+        targets = self.serve(vip_number, REMOTE_MEMBERS, f"forwarding: tunnel, tunnel: {{type: {kind}}}")
+        self.assert_members_see_clients(targets, REMOTE_MEMBERS)
+        for vip, _ in targets:
+            self.assertIn(f"mtu {inner_mtu}", NEAR.run("ip", "route", "get", vip))
+
+    def test_gre_tunnel(self) -> None:
+        self.check_tunnel(53, "gre", 1472)
+
+    def test_vxlan_tunnel(self) -> None:
+        self.check_tunnel(54, "vxlan", 1450)
+
+    def check_overflow(self, vip: str, kind: str, link: str) -> None:
+        """A Linux tunnel takes the place of the other cluster."""
+        lbctl("apply -f -", f"""
+            loadBalancers:
+            - {{name: overflow, vip: {vip}, overflow: {{senders: [{SENDER.v4}], type: {kind}, only: true}}}}
+            listeners:
+            - {{name: overflow-tcp, vip: {vip}, loadBalancer: overflow, protocol: tcp, port: 80, pool: tcp4, fragments: true}}
+            - {{name: overflow-udp, vip: {vip}, loadBalancer: overflow, protocol: udp, port: 80, pool: udp4, fragments: true}}
+            """)
+        SENDER.ip(f"link add overflow up arp off {link} remote {cluster.SOURCES[0]}", f"route add {vip} dev overflow src {SENDER.v4}")
+        self.addCleanup(SENDER.ip, "link delete overflow")
+        self.await_served([(vip, 80)], [SENDER])
+        self.assert_served([(vip, 80)], clients=[SENDER])
+        self.assertTrue(traffic.echo(SENDER, (vip, 80), TRANSFER_BYTES))
+        self.assertTrue(traffic.echo(SENDER, (vip, 80), FRAGMENTED_BYTES, UDP))
+
+    def test_overflow_from_gre(self) -> None:
+        self.check_overflow("203.0.113.1", "gre", "type gre key 7")
+
+    def test_overflow_from_vxlan(self) -> None:
+        self.check_overflow("203.0.113.2", "vxlan", "mtu 1450 type vxlan id 7 dstport 4789")
