@@ -23,19 +23,19 @@ HEALTH_PORT = 7480
 class Firewall(Scenario):
     def setUp(self) -> None:
         super().setUp()
-        self.addCleanup(N3.shell, "rm -f /etc/nftables.enabled; nft delete table inet filter || true")
+        self.addCleanup(N3.shell, "rm -f /etc/nftables.conf /etc/nftables.enabled; nft delete table inet filter || true")
         cluster.move(N3, *VIPS)
 
     def test_reboot_with_a_saved_firewall(self) -> None:
         traffic.connect(NEAR, (N3.v4, HEALTH_PORT), traffic.TCP).close()
         N3.shell("nft -f - && (echo 'flush ruleset' && nft list ruleset) > /etc/nftables.conf && systemctl enable nftables", FIREWALL)
+        self.assertIn("firewall-saved-table", [finding["code"] for finding in cluster.findings()])
         with self.keeping_connections():
             lbctl("node maintenance on n3")
             N3.reboot()
             lbctl("node maintenance off n3")
             cluster.move(N3, *VIPS)
             self.assert_served()
-        self.assertEqual("", N3.log("nftables"))
         with self.assertRaises(TimeoutError):
             traffic.connect(NEAR, (N3.v4, HEALTH_PORT), traffic.TCP)
 
