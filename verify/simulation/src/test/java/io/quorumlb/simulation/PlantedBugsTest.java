@@ -31,8 +31,6 @@ class PlantedBugsTest {
         return Stream.of(
                 Arguments.of(PlantedBug.TRUSTS_MEMORY, 2, EnumSet.of(Invariant.VERIFIED_BY_READ_BACK)),
                 Arguments.of(
-                        PlantedBug.WAITS_FOR_GENERATION_ONLY, 1, EnumSet.of(Invariant.VERIFIED_REVISION_IS_INSTALLED)),
-                Arguments.of(
                         PlantedBug.FORGETS_AGE_WHEN_RELAYING,
                         5,
                         EnumSet.of(Invariant.VERDICT_BY_MAJORITY, Invariant.BLIND_OBSERVER_CHANGES_NOTHING)),

@@ -112,7 +112,11 @@ final class Simulation {
 
     /** Returns a converged world without faults. */
     static World converged(WorldSettings settings) {
-        var simulation = new Simulation(settings, PlantedBug.NOTHING, Transcript.none());
+        return converged(settings, PlantedBug.NOTHING);
+    }
+
+    static World converged(WorldSettings settings, PlantedBug planted) {
+        var simulation = new Simulation(settings, planted, Transcript.none());
         simulation.setUp();
         return simulation.world;
     }
