@@ -14,7 +14,7 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.node.core.health.ProbeObstacles;
+import io.quorumlb.node.core.forwarding.ProbeObstacles;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.NetworkView;

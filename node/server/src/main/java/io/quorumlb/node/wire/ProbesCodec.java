@@ -1,7 +1,7 @@
 package io.quorumlb.node.wire;
 
 import io.quorumlb.consensus.wire.WireEnums;
-import io.quorumlb.node.core.health.ProbeObstacles;
+import io.quorumlb.node.core.forwarding.ProbeObstacles;
 import io.quorumlb.node.core.health.state.ProbeView;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;

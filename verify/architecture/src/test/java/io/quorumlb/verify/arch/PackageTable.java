@@ -160,7 +160,7 @@ final class PackageTable {
         coreLogic("forwarding", "network");
         coreLogic("vip", "forwarding", "gateway", "network");
         coreLogic("report", "forwarding", "gateway", "network");
-        coreLogic("install", "forwarding", "report");
+        coreLogic("install", "forwarding", "network", "report");
         coreLogic("leader", "forwarding", "install", "report");
         coreLogic("health", "forwarding", "install", "network", "report");
         coreLogic("gossip", "health", "report");

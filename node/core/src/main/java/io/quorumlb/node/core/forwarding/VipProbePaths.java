@@ -24,11 +24,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Computes the paths of the health checks that go to a direct pool's VIPs at each member's MAC address. */
-public final class VipProbePaths {
+final class VipProbePaths {
     private VipProbePaths() {}
 
     /** Returns the VIPs at which a pool's members are probed; none if they are probed at their own address. */
-    public static SortedSet<IpAddress> vips(ClusterState cluster, Pool pool) {
+    static SortedSet<IpAddress> vips(ClusterState cluster, Pool pool) {
         SortedSet<IpAddress> vips = new TreeSet<>();
         if (pool.probesVips()) {
             cluster.listenersReaching(pool.id()).forEach(listener -> vips.add(listener.vip()));
@@ -85,7 +85,7 @@ public final class VipProbePaths {
      * Returns the source address on the wire: the node's own gateway address. Without one, a dedicated link uses the
      * host's address; on a shared link the replies to that address would bypass the switch.
      */
-    public static Optional<IpAddress> source(StepContext step, Segment segment, Port port, IpFamily family) {
+    static Optional<IpAddress> source(StepContext step, Segment segment, Port port, IpFamily family) {
         return segment.network(family)
                 .flatMap(network -> Optional.ofNullable(network.gateways().get(step.settings.self()))
                         .or(() -> port.addresses().stream()
@@ -95,7 +95,7 @@ public final class VipProbePaths {
     }
 
     /** Returns the MAC address of a member or its router. A restarted controller uses the installed one at first. */
-    public static Optional<MacAddress> mac(StepContext step, Segment segment, Member member) {
+    static Optional<MacAddress> mac(StepContext step, Segment segment, Member member) {
         return Optional.ofNullable(step.settings.segments().get(segment.name()))
                 .flatMap(attachment -> step.neighbours.mac(
                         attachment.interfaceName(), segment.nextHop(member.key().address())))

@@ -1,4 +1,4 @@
-/** Computes the desired switch state and decides which routes are announced. */
+/** Computes the desired switch state, the paths of probes, and the routes to announce. */
 @NullMarked
 package io.quorumlb.node.core.forwarding;
 

@@ -6,7 +6,7 @@ import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
-import io.quorumlb.node.core.health.ProbeObstacles;
+import io.quorumlb.node.core.forwarding.ProbeObstacles;
 import io.quorumlb.node.core.install.state.RepairState;
 import io.quorumlb.node.core.leader.LeaderStepDown;
 import io.quorumlb.node.core.report.DiscoveryProblems;

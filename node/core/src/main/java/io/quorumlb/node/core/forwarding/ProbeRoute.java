@@ -1,4 +1,4 @@
-package io.quorumlb.node.core.health;
+package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.model.Member;
@@ -8,8 +8,6 @@ import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.ProbeNetwork;
-import io.quorumlb.node.core.forwarding.SwitchIntents;
-import io.quorumlb.node.core.forwarding.VipProbePaths;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.network.AddressRedirects;
@@ -35,14 +33,14 @@ import java.util.TreeSet;
  * @param source the node's local address in the member's segment
  * @param vips the VIPs to probe through the switch; none to probe the member's own address
  */
-record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
+public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
     /**
      * Returns the route to a member; empty while the switch cannot carry the probe, so that the member is not blamed.
      *
      * <p>A member whose MAC address is unknown has no path to its VIPs. It is probed at its own address, and only a
      * failure counts: see {@link #counts}.
      */
-    static Optional<ProbeRoute> to(StepContext step, Member member, IpAddress source) {
+    public static Optional<ProbeRoute> to(StepContext step, Member member, IpAddress source) {
         Model model = step.log.cluster().model();
         SortedSet<IpAddress> vips = vips(step.log.cluster(), member);
         Optional<Segment> segment = model.segments().find(member.segmentId());
@@ -58,7 +56,7 @@ record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
     }
 
     /** Returns false for a success that does not show that the member has its VIPs. */
-    static boolean counts(StepContext step, int memberId, ProbeResult result) {
+    public static boolean counts(StepContext step, int memberId, ProbeResult result) {
         return !result.success() || !lacksMac(step, memberId);
     }
 

@@ -1,11 +1,10 @@
-package io.quorumlb.node.core.health;
+package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
-import io.quorumlb.node.core.forwarding.SwitchIntents;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.InstalledFlow;
@@ -15,7 +14,7 @@ import io.quorumlb.ovs.pipeline.Port;
 import java.util.Optional;
 
 /** This node's local address for the probes into one network of a segment, or the reason why it has none. */
-sealed interface ProbeSource {
+public sealed interface ProbeSource {
     /** Probes can be sent from the address. */
     record Found(IpAddress address) implements ProbeSource {}
 

@@ -1,4 +1,4 @@
-package io.quorumlb.node.core.health;
+package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
