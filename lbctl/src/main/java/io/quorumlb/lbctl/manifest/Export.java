@@ -31,7 +31,6 @@ public final class Export implements SessionCommand {
                 stub -> {
                     ExportResponse response = stub.export(ExportRequest.newBuilder()
                             .setLabelSelector(selection.selector())
-                            .setIncludeSecrets(true)
                             .build());
                     return response.getSite().toBuilder()
                             .setRevision(response.getRevision())

@@ -36,10 +36,7 @@ public final class MonitorSet implements SessionCommand {
     public ExitCode run(Session session) {
         // Validate the options before sending any request.
         var _ = options.applyTo(HealthMonitor.getDefaultInstance());
-        var request = ListHealthMonitorsRequest.newBuilder()
-                .setName(pool)
-                .setIncludeSecrets(true)
-                .build();
+        var request = ListHealthMonitorsRequest.newBuilder().setName(pool).build();
         return session.readAndWrite(stub -> stub.listHealthMonitors(request), current -> write(session, current));
     }
 

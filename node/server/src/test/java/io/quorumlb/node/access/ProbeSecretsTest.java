@@ -59,7 +59,7 @@ class ProbeSecretsTest {
     }
 
     private String stored() {
-        return ((ExportResponse) call(operator, "Export", "include_secrets: true"))
+        return ((ExportResponse) call(operator, "Export", ""))
                 .getSite()
                 .getPools(0)
                 .getMonitor()
@@ -97,18 +97,9 @@ class ProbeSecretsTest {
         Map<String, String> current = Map.of(
                 "ListPools", "", "ListHealthMonitors", "", "Export", "", "ExplainMember", "pool: 'web' member: 'be1'");
         current.forEach((method, request) -> {
-            assertMasked(call(viewer, method, request + " include_secrets: true"));
-            assertMasked(call(operator, method, request));
-            assertTrue(
-                    call(operator, method, request + " include_secrets: true")
-                            .toString()
-                            .contains("s3cret-new"),
-                    method);
+            assertMasked(call(viewer, method, request));
+            assertTrue(call(operator, method, request).toString().contains("s3cret-new"), method);
         });
-        assertMasked(call(operator, "LinearizableRead", "export {}"));
-        assertTrue(call(operator, "LinearizableRead", "export { include_secrets: true }")
-                .toString()
-                .contains("s3cret-new"));
         Map<String, String> history = Map.of(
                 "ListChanges", "after_index: 0",
                 "ListRevisions", "",

@@ -78,8 +78,7 @@ final class StandaloneCluster implements AutoCloseable {
     }
 
     Site exported() {
-        return api().export(ExportRequest.newBuilder().setIncludeSecrets(true).build())
-                .getSite();
+        return api().export(ExportRequest.getDefaultInstance()).getSite();
     }
 
     long revision() {

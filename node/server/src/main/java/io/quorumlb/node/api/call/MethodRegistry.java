@@ -83,7 +83,7 @@ public final class MethodRegistry {
         // With a cancel handler set, gRPC drops a response to a cancelled call instead of throwing.
         response.setOnCancelHandler(() -> {});
         try {
-            response.onNext(ProbeSecrets.forCaller(request, handler.handle(request)));
+            response.onNext(ProbeSecrets.forCaller(handler.handle(request)));
             response.onCompleted();
         } catch (StatusRuntimeException e) {
             response.onError(errorDecorator.apply(e));

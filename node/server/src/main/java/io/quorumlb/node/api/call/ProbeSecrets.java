@@ -13,7 +13,6 @@ import io.quorumlb.net.SecretSteps;
 import io.quorumlb.node.access.CallContext;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.proto.v1.HealthMonitor;
-import io.quorumlb.proto.v1.LinearizableReadRequest;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Site;
 import java.util.ArrayList;
@@ -32,26 +31,13 @@ public final class ProbeSecrets {
 
     private ProbeSecrets() {}
 
-    /** Returns a response as the current caller may see it: masked, unless an operator has asked for the secrets. */
+    /** Returns a response as the current caller may see it: masked for a viewer. */
     @SuppressWarnings("unchecked") // Masking keeps the type of a message.
-    static <A> A forCaller(Object request, A response) {
+    static <A> A forCaller(A response) {
         boolean viewer = CallContext.author()
                 .filter(author -> !author.caller().role().covers(Role.OPERATOR))
                 .isPresent();
-        return (viewer || !asksForSecrets(request)) && response instanceof Message message
-                ? (A) masked(message)
-                : response;
-    }
-
-    private static boolean asksForSecrets(Object request) {
-        if (request instanceof LinearizableReadRequest read) {
-            return read.getAllFields().values().stream().anyMatch(ProbeSecrets::asksForSecrets);
-        }
-        if (request instanceof Message message) {
-            FieldDescriptor field = message.getDescriptorForType().findFieldByName("include_secrets");
-            return field != null && message.hasField(field);
-        }
-        return false;
+        return viewer && response instanceof Message message ? (A) masked(message) : response;
     }
 
     /** Returns a message in which every health monitor, at any depth, has its secrets masked. */
