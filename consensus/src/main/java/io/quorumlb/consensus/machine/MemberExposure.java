@@ -7,7 +7,6 @@ import io.quorumlb.net.PortRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -67,7 +66,7 @@ final class MemberExposure {
     private void collect(int poolId) {
         List<PortRange> ports = usedPorts(after, poolId);
         List<PortRange> earlier = usedPorts(before, poolId);
-        boolean widened = !Set.copyOf(earlier).containsAll(ports);
+        boolean widened = !ports.stream().allMatch(earlier::contains);
         for (Member member : after.presentMembersOf(poolId)) {
             boolean known = before.members()
                     .find(member.id())

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongBiFunction;
 
 /** Keeps a tenant from using up a capacity that the whole cluster shares. */
 final class TenantCapacity {
@@ -20,12 +21,9 @@ final class TenantCapacity {
     /** A node reports on at most this many members. */
     private static final long MEMBERS_MAX = 1 << 18;
 
-    /** Measures the use of a capacity by the objects that match a filter. */
-    private interface Usage {
-        long of(Model model, Predicate<ConfigObject> objects);
-    }
-
-    private record Capacity(String field, String unit, long limit, Usage usage) {}
+    /** @param usage measures the use of the capacity by the objects that match a filter */
+    private record Capacity(
+            String field, String unit, long limit, ToLongBiFunction<Model, Predicate<ConfigObject>> usage) {}
 
     private static final List<Capacity> ALL = List.of(
             new Capacity("pool.slots", "slots", PoolEdits.SLOTS_MAX, PoolEdits::slots),
@@ -41,11 +39,11 @@ final class TenantCapacity {
     /** Rejects a write that takes a tenant beyond its share. A tenant that is already beyond it may still shrink. */
     static Optional<Rejected> check(Caller tenant, Model before, Model after) {
         for (Capacity capacity : ALL) {
-            long total = capacity.usage().of(after, _ -> true);
+            long total = capacity.usage().applyAsLong(after, _ -> true);
             long free = capacity.limit() - total;
-            if (SHARE.isExceeded(total, free) && total > capacity.usage().of(before, _ -> true)) {
+            if (SHARE.isExceeded(total, free) && total > capacity.usage().applyAsLong(before, _ -> true)) {
                 long own = capacity.usage()
-                        .of(
+                        .applyAsLong(
                                 after,
                                 object ->
                                         tenant.selector().matches(object.meta().labels()));
@@ -65,7 +63,8 @@ final class TenantCapacity {
         return Optional.empty();
     }
 
-    private static Usage count(Function<Model, IdMap<? extends ConfigObject>> kind) {
+    private static ToLongBiFunction<Model, Predicate<ConfigObject>> count(
+            Function<Model, IdMap<? extends ConfigObject>> kind) {
         return (model, objects) ->
                 kind.apply(model).values().stream().filter(objects).count();
     }

@@ -195,9 +195,9 @@ public final class WriteExecutor {
         return FeatureLevels.unmetLevel(entry, cluster.featureLevel()).isPresent()
                 ? Optional.empty()
                 : StateMachine.predictRejection(cluster, entry)
-                        // The other causes can result from this node's lag, which the leader resolves without a barrier.
-                        .filter(rejection -> rejection.cause() == Outcome.Cause.LIMIT
-                                || isLarge(entry))
+                        // The other causes can result from this node's lag, which the leader resolves without a
+                        // barrier.
+                        .filter(rejection -> rejection.cause() == Outcome.Cause.LIMIT || isLarge(entry))
                         .or(() -> EntrySize.check(entry.command(), "request"));
     }
 
