@@ -20,7 +20,7 @@ function row({ node, reachable, heard, ageMillis, report, maintenance }, pools) 
     const lastSeen = heard ? `no, for ${duration(ageMillis)}` : 'never seen';
     return { name: node, role: '', reachable: lastSeen, announced: 'unknown', verified: 'unknown', healthy: Boolean(maintenance), reasons: notes };
   }
-  const lagging = new Map(report.datapath?.verifiedRevision?.laggingPools.map(({ poolId, reason }) => [poolId, reason]));
+  const lagging = laggingPools(report);
   const unverified = pools.filter((pool) => !report.pools.some((of) => of.poolId === pool.id && isVerified(of, pool)));
   const behind = pools.filter((pool) => lagging.has(pool.id) && !unverified.includes(pool));
   const gaps = tableGaps(report);
@@ -40,6 +40,14 @@ function row({ node, reachable, heard, ageMillis, report, maintenance }, pools) 
       ...report.problems,
     ],
   };
+}
+
+/**
+ * Returns the reason why the switch lacks the current revision of a pool, by pool ID.
+ * @param {NonNullable<Api.NodeStatus['report']>} report
+ */
+function laggingPools(report) {
+  return new Map(report.datapath?.verifiedRevision?.laggingPools.map(({ poolId, reason }) => [poolId, reason]));
 }
 
 /** @param {NonNullable<Api.NodeStatus['report']>} report */
