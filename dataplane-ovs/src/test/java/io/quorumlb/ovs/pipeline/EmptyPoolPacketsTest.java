@@ -43,7 +43,6 @@ class EmptyPoolPacketsTest {
     /** The client's ports are random. With this many, they miss one of two members once in 10^19 times. */
     private static final int TRIES_FOR_ALL_MEMBERS = 64;
 
-    private static final int ROUNDS = 6;
     private static final String REFUSED = "nothing ConnectionRefusedError [Errno 111] Connection refused";
 
     @TempDir
@@ -79,22 +78,22 @@ class EmptyPoolPacketsTest {
         }
     }
 
-    /** All tries at the first VIP are refused within half a second; on a machine without time to spare, not at once. */
+    /** Asserts that every request to the first VIP is refused. */
     private static void assertRefused(IpFamily family, String protocol, int port) {
-        List<String> lines = List.of();
-        for (int round = 0; round < ROUNDS; round++) {
-            lines = lab.ask(
-                    lab.router(),
-                    protocol,
-                    DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1),
-                    DualStackFixture.vip(family, 1),
-                    port,
-                    TRIES);
-            if (lines.equals(Collections.nCopies(TRIES, REFUSED))) {
-                return;
-            }
-        }
-        throw new AssertionError("%s port %d: %s".formatted(protocol, port, lines));
+        assertEquals(
+                Collections.nCopies(TRIES, REFUSED),
+                lab.askPatiently(lab.router(), requests(family, protocol, port, TRIES)),
+                protocol + " port " + port);
+    }
+
+    private static Object[] requests(IpFamily family, String protocol, int port, int count) {
+        return new Object[] {
+            protocol,
+            DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1),
+            DualStackFixture.vip(family, 1),
+            port,
+            count
+        };
     }
 
     private static long failClosed(int pool) throws DatapathException {
@@ -114,17 +113,12 @@ class EmptyPoolPacketsTest {
 
     /** Returns who answered at TCP port 80 of the first VIP, by address; "nothing" stands for a try without answer. */
     private static Set<String> answers(IpFamily family) {
-        return answers(family, TRIES_FOR_ALL_MEMBERS);
+        return responders(
+                lab.askPatiently(lab.router(), requests(family, "tcp", 80, TRIES_FOR_ALL_MEMBERS)),
+                TRIES_FOR_ALL_MEMBERS);
     }
 
-    private static Set<String> answers(IpFamily family, int tries) {
-        List<String> lines = lab.ask(
-                lab.router(),
-                "tcp",
-                DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1),
-                DualStackFixture.vip(family, 1),
-                80,
-                tries);
+    private static Set<String> responders(List<String> lines, int tries) {
         assertEquals(tries, lines.size());
         return lines.stream()
                 .map(line -> line.startsWith("nothing") ? "nothing" : line.split(" ", -1)[1])
@@ -144,7 +138,7 @@ class EmptyPoolPacketsTest {
     void dropGivesNoAnswerAndIsCounted(IpFamily family) throws Exception {
         install(EmptyPoolFixture.empty(_ -> new EmptyPolicy.Drop()));
         long before = failClosed(DualStackFixture.pool(family, Role.PORTS));
-        assertEquals(Set.of("nothing"), answers(family, TRIES));
+        assertEquals(Set.of("nothing"), responders(lab.ask(lab.router(), requests(family, "tcp", 80, TRIES)), TRIES));
         assertTrue(failClosed(DualStackFixture.pool(family, Role.PORTS)) - before >= TRIES);
     }
 

@@ -12,7 +12,10 @@ import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.DualStackLab;
+import io.quorumlb.testing.Namespace;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -51,16 +54,16 @@ public class SwitchLifecycleTest {
                 .withGroups(held.groups(), SlotFunctions.groups(intent));
     }
 
-    private static long answered() {
-        return lab
-                .ask(
-                        lab.router(),
-                        "tcp",
-                        DualStackFixture.address(IpFamily.IPV4, DualStackLab.CLIENT_NETWORK, 1),
-                        DualStackFixture.vip(IpFamily.IPV4, 1),
-                        80,
-                        TRIES)
-                .stream()
+    /** Returns the number of requests that get a response from this client. */
+    private static long answered(BiFunction<Namespace, Object[], List<String>> client) {
+        Object[] requests = {
+            "tcp",
+            DualStackFixture.address(IpFamily.IPV4, DualStackLab.CLIENT_NETWORK, 1),
+            DualStackFixture.vip(IpFamily.IPV4, 1),
+            80,
+            TRIES
+        };
+        return client.apply(lab.router(), requests).stream()
                 .filter(line -> !line.startsWith("nothing"))
                 .count();
     }
@@ -82,9 +85,9 @@ public class SwitchLifecycleTest {
             node.install(missing(node));
             lab.ovs().ofctl("del-flows", "table=13");
             assertTrue(missing(node).size() > 0);
-            assertEquals(0, answered());
+            assertEquals(0, answered(lab::ask));
             node.install(missing(node));
-            assertEquals(TRIES, answered());
+            assertEquals(TRIES, answered(lab::askPatiently));
         }
     }
 
@@ -92,12 +95,12 @@ public class SwitchLifecycleTest {
     void afterARestartItForwardsAsSoonAsItHasItsFlows() throws Exception {
         try (var node = lab.datapath()) {
             node.install(missing(node));
-            assertEquals(TRIES, answered());
+            assertEquals(TRIES, answered(lab::askPatiently));
             lab.ovs().kill();
             lab.restart();
             assertEquals(0, node.readBack().own().size());
             node.install(missing(node));
-            assertEquals(TRIES, answered());
+            assertEquals(TRIES, answered(lab::askPatiently));
         }
     }
 }

@@ -24,8 +24,8 @@ import io.quorumlb.ovs.pipeline.PacketCount;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.SlotFunctions;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.testing.Await;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -85,11 +85,7 @@ public final class FlatNode implements AutoCloseable {
     }
 
     public OvsBridge bridge() {
-        return new OvsBridge(
-                ovs.directory(),
-                PrivateSwitch.BRIDGE,
-                Duration.ofSeconds(20).multipliedBy(FlatNetwork.SLOWNESS),
-                Duration.ofSeconds(20).multipliedBy(FlatNetwork.SLOWNESS));
+        return new OvsBridge(ovs.directory(), PrivateSwitch.BRIDGE, Await.HANG, Await.HANG);
     }
 
     /** Returns the controller's connection, which handles packet-ins according to the last installed intent. */

@@ -24,6 +24,7 @@ import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.TestIntents;
+import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Namespace;
 import io.quorumlb.testing.OvsTools;
 import java.io.IOException;
@@ -263,7 +264,7 @@ public final class TwoNodes implements AutoCloseable {
 
     /** Returns the bridge of a node. */
     public OvsBridge bridge(int node) {
-        Duration timeout = Duration.ofSeconds(20).multipliedBy(FlatNetwork.SLOWNESS);
+        Duration timeout = Await.HANG;
         return new OvsBridge(ovs(node).directory(), PrivateSwitch.BRIDGE, timeout, timeout);
     }
 

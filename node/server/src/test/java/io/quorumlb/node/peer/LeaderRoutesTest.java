@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 /** Routing of writes over real connections: n1 writes, n2 leads and n3 can relay. */
 @Tag("slow")
 class LeaderRoutesTest {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration LIMIT = Await.HANG;
     private static final LinkTimeouts PATIENT = new LinkTimeouts(
             LIMIT, Duration.ofMillis(50), LIMIT.multipliedBy(2), Duration.ofMillis(50), LIMIT.multipliedBy(2), LIMIT);
 

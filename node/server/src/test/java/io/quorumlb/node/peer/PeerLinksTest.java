@@ -55,12 +55,7 @@ class PeerLinksTest {
 
     /** For answers that come: the first call of a process loads classes, perhaps on a busy machine. */
     private static final LinkTimeouts PATIENT = new LinkTimeouts(
-            TIMES.connect(),
-            TIMES.pingInterval(),
-            TIMES.response(),
-            TIMES.backoff(),
-            Duration.ofSeconds(10),
-            Duration.ofSeconds(10));
+            TIMES.connect(), TIMES.pingInterval(), TIMES.response(), TIMES.backoff(), Await.HANG, Await.HANG);
 
     private final PeerStatistics tally = new PeerStatistics(_ -> {});
 

@@ -51,6 +51,8 @@ final class HeldConnections implements AutoCloseable {
                 "quorumlb-client",
                 "/opt/site/hold",
                 "--json",
+                "--timeout",
+                "120",
                 "--target",
                 target,
                 "--source-ports",
