@@ -1,5 +1,6 @@
 """The base of all scenarios."""
 
+import time
 import unittest
 from collections.abc import Iterable
 from contextlib import AbstractContextManager
@@ -29,6 +30,8 @@ class Scenario(unittest.TestCase):
             if not node.running():
                 node.power_on()
             node.file("/run/services/quorumlb-node.stopped").unlink(missing_ok=True)
+        # Open vSwitch updates its counters twice a second. It would count the last packets against the flows that drop them afterwards.
+        time.sleep(1)
         until("the previous configuration", lambda: N1.call("Apply", {"site": manifest, "prune": True}))
         cluster.await_healthy()
 

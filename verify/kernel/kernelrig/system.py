@@ -12,7 +12,7 @@ from typing import TypeVar
 STATE = Path("/run/rig")
 LOGS = STATE / "share/logs"
 # Seconds on the guest's clock. It only ends a hang.
-PATIENCE = 120.0
+PATIENCE = 60.0
 CLONE_NEWNET = 0x40000000
 LIBC = ctypes.CDLL(None, use_errno=True)
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.TextFormat;
 import io.quorumlb.backup.BackupFile;
 import io.quorumlb.backup.BackupHeader;
 import io.quorumlb.consensus.machine.ClusterState;
@@ -126,10 +125,20 @@ class ClusterBootstrapTest {
         BackupFile backup = BackupFile.of(
                 new BackupHeader("test", "n1", Instant.EPOCH, 500, recorded.getRevision(), 0, List.of()),
                 recorded.toByteArray());
-        // The new cluster has its own nodes.
-        ClusterState state = ClusterBootstrap.state(BackupFile.of(
-                backup.header(), recorded.toBuilder().clearNodes().build().toByteArray()));
         try (TestCluster cluster = restored(backup)) {
+            TestNode leader = cluster.leader();
+            leader.await("restored", node -> node.state().revision() == recorded.getRevision());
+            // The new cluster has its own nodes, and new message streams for its webhooks.
+            var expected = recorded.toBuilder().clearNodes();
+            var webhooks = SnapshotCodec.toWire(leader.state()).getWebhooks();
+            for (int i = 0; i < recorded.getWebhooks().getWebhooksCount(); i++) {
+                long stream = webhooks.getWebhooks(i).getStream();
+                assertNotEquals(recorded.getWebhooks().getWebhooks(i).getStream(), stream);
+                expected.getWebhooksBuilder().getWebhooksBuilder(i).setStream(stream);
+            }
+            ClusterState state = ClusterBootstrap.state(
+                    BackupFile.of(backup.header(), expected.build().toByteArray()));
+            assertEquals(recorded.getPoolsCount(), state.model().pools().size());
             for (TestNode node : cluster.nodes()) {
                 node.awaitState(state);
             }
@@ -137,10 +146,6 @@ class ClusterBootstrapTest {
                     new Outcome.Done(recorded.getLastSegmentId() + 1, recorded.getRevision() + 1),
                     cluster.commit(TestCluster.segment(1)));
         }
-        assertEquals(
-                recorded.getPoolsCount(),
-                state.model().pools().size(),
-                () -> TextFormat.printer().printToString(recorded));
     }
 
     private TestCluster restored(BackupFile backup) throws Exception {
