@@ -29,6 +29,7 @@ import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.MemberCommands;
 import io.quorumlb.node.core.leader.GenerationProposer;
 import io.quorumlb.node.core.leader.HealthHistory;
+import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.MissingObservations;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeState;
@@ -146,8 +147,9 @@ public final class ExplainHandler {
             NodeProbes reported = view.getProbes();
             if (reported.getAnswered()
                     && reported.getResultsCount() == 0
-                    && reported.getObstacle().isEmpty()) {
-                // An earlier release names no obstacle.
+                    && reported.getObstacle().isEmpty()
+                    && ClusterViews.view(state, node, now).reachable()) {
+                // An earlier release names no obstacle, so it is derived from that node's gossip.
                 MissingObservations.of(state, node, member, now).ifPresent(view.getProbesBuilder()::setObstacle);
             }
             observations.stream()
