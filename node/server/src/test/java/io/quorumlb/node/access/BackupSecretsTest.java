@@ -99,6 +99,16 @@ class BackupSecretsTest {
         return ClusterBootstrap.state(ClusterBootstrap.restorable(BackupFile.of(header, snapshot.toByteArray())));
     }
 
+    /** Returns the parts that hold secrets. The running node changes other parts between two backups. */
+    private static List<?> withSecrets(ClusterSnapshot snapshot) {
+        return List.of(
+                snapshot.getPoolsList(),
+                snapshot.getRevisionsList(),
+                snapshot.getWebhooks().getWebhooksList().stream()
+                        .map(webhook -> webhook.getSettings())
+                        .toList());
+    }
+
     private static Stream<Pool.Builder> pools(ClusterSnapshot.Builder snapshot) {
         return Stream.concat(
                 snapshot.getPoolsBuilderList().stream(),
@@ -160,14 +170,12 @@ class BackupSecretsTest {
         assertTrue(complete.toString().contains("s3cret-old")
                 && complete.toString().contains(KEY));
         ClusterSnapshot sent = snapshot(fetch(BackupSecrets.BACKUP_SECRETS_UNSPECIFIED));
-        assertEquals(complete, SnapshotCodec.toWire(restored(sent, List.of())));
+        assertEquals(withSecrets(complete), withSecrets(SnapshotCodec.toWire(restored(sent, List.of()))));
     }
 
     @Test
     void releasedNodesCanRestoreABackupOfTheirLevel() {
-        assertEquals(complete.getRevisionsList(), belowLevel3.getRevisionsList());
-        assertEquals(complete.getPoolsList(), belowLevel3.getPoolsList());
-        assertEquals(complete.getWebhooks(), belowLevel3.getWebhooks());
+        assertEquals(withSecrets(complete), withSecrets(belowLevel3));
     }
 
     @Test
