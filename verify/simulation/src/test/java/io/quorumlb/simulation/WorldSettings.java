@@ -136,7 +136,7 @@ record WorldSettings(
                 empty.pick(POLICIES),
                 (int) empty.between(1, 3),
                 old,
-                versions.percent(35) ? 0 : FeatureLevel.known() - 1,
+                versions.percent(35) ? 0 : 1 + Math.floorMod(seed, FeatureLevel.known() - 1),
                 load.pick(List.of(WriteLoad.Target.values())),
                 old > 0 ? NetworkPlan.DEDICATED_NAT : NetworkPlan.drawn(new SeededRandom(seed).fork("network")),
                 nodes,
