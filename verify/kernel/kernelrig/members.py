@@ -10,6 +10,7 @@ UDP: responds to every datagram, and appends the datagram.
 import asyncio
 import functools
 import os
+import resource
 import signal
 import socket
 import subprocess
@@ -80,4 +81,6 @@ async def serve() -> None:
 
 
 if __name__ == "__main__":
+    # In the scale run, three nodes probe 3,000 addresses of this process.
+    resource.setrlimit(resource.RLIMIT_NOFILE, (16384, 16384))
     asyncio.run(serve())
