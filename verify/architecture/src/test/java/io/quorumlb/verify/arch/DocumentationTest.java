@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +31,23 @@ class DocumentationTest {
 
     /** Build output, runtime state, and recorded fixtures, which are never edited. */
     private static final Set<String> SKIPPED = Set.of(".git", ".state", "target", "node_modules", "released");
+
+    /** The pages of the manual, in reading order. */
+    private static final List<Path> READING_ORDER = Stream.of(
+                    "getting-started/install.md",
+                    "concepts/objects.md",
+                    "concepts/forwarding-modes.md",
+                    "concepts/health-and-quorum.md",
+                    "concepts/connections.md",
+                    "configuration/services.md",
+                    "configuration/health-checks.md",
+                    "operations/members.md",
+                    "operations/nodes.md",
+                    "operations/status.md",
+                    "operations/troubleshooting.md",
+                    "operations/upgrade.md")
+            .map(DOCS::resolve)
+            .toList();
 
     private static final int SOURCE_BYTES_MAX = 200_000;
 
@@ -104,6 +122,28 @@ class DocumentationTest {
             }
         }
         assertEquals(Set.of(), unreached);
+    }
+
+    @Test
+    void indexStartsWithTheManualInReadingOrder() {
+        assertEquals(
+                READING_ORDER,
+                pages.get(DOCS.resolve("README.md")).links().stream()
+                        .map(MarkdownPage.Link::target)
+                        .limit(READING_ORDER.size())
+                        .toList());
+    }
+
+    @Test
+    void eachPageOfTheManualEndsWithALinkToTheNext() throws IOException {
+        for (int i = 0; i < READING_ORDER.size() - 1; i++) {
+            Path file = READING_ORDER.get(i);
+            String lastLine = Files.readAllLines(file).getLast();
+            assertEquals(
+                    List.of(new MarkdownPage.Link(READING_ORDER.get(i + 1), "")),
+                    MarkdownPage.parse(file, lastLine).links(),
+                    "the last line of " + Repository.ROOT.relativize(file));
+        }
     }
 
     @Test

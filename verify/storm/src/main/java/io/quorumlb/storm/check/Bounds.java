@@ -41,13 +41,13 @@ final class Bounds {
     /** concepts/traffic.md: the watchdog demotes the routes of a node without a controller. */
     static final long WATCHDOG = 10 * SECOND;
 
-    /** limitations.md: a connection counts as established once its copy has had this time. */
+    /** connection-races.md: a connection counts as established once its copy has had this time. */
     static final long COPY = SECOND;
 
-    /** limitations.md: a lost copy is repeated. */
+    /** connection-races.md: a lost copy is repeated. */
     static final long COPY_REPEAT = 10 * SECOND;
 
-    /** limitations.md: two SYN retransmissions, the second of which most systems send after 3 s. */
+    /** connection-races.md: two SYN retransmissions, the second of which most systems send after 3 s. */
     static final long REUSED_PORT = 7 * SECOND / 2;
 
     /** concepts/connections.md: a UDP flow must send within this time after its slot has moved. */

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 
 /**
  * The documented reasons for which one listener's established connections may break: docs/concepts/connections.md, and
- * its exceptions in docs/limitations.md#connections.
+ * its exceptions in docs/limitations.md#connections and docs/reference/connection-races.md.
  */
 final class BreakCauses {
     /** Failed probes may still contribute to a verdict for so long after a fault, and to one on the host. */
