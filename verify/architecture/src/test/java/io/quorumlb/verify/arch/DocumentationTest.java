@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -126,9 +127,10 @@ class DocumentationTest {
 
     @Test
     void indexStartsWithTheManualInReadingOrder() {
+        MarkdownPage index = Objects.requireNonNull(pages.get(DOCS.resolve("README.md")));
         assertEquals(
                 READING_ORDER,
-                pages.get(DOCS.resolve("README.md")).links().stream()
+                index.links().stream()
                         .map(MarkdownPage.Link::target)
                         .limit(READING_ORDER.size())
                         .toList());
