@@ -8,9 +8,9 @@ public final class OnFailureText {
     public static final String VALUES = "reset|drain";
 
     /** The help of the option, without the default. */
-    public static final String HELP = "Effect of a failed health check on the member's established connections. With"
-            + " reset, they end at once, as a database failover needs. With drain, they stay until the member's host is"
-            + " unreachable; a pool that receives UDP always resets.";
+    public static final String HELP = "Effect of a failed health check on the member's established TCP connections."
+            + " With reset, each is reset at the client's next packet, as a database failover needs. With drain, they"
+            + " stay until the member's host is unreachable. UDP flows move to another member with both values.";
 
     private OnFailureText() {}
 
