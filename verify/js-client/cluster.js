@@ -114,13 +114,13 @@ export class Cluster {
   }
 
   /** Waits until every reachable node has verified a generation of the pool that reflects the revision. Returns its number. */
-  async proven(pool, revision, millis = 30_000) {
-    const proof = await this.call('WaitForGeneration', { pool, revision, timeout_millis: millis }, millis + 2_000);
-    if (!proof.proven) {
-      const why = proof.missing.map(({ node, reason }) => `${node} (${reason})`).join(', ');
+  async verified(pool, revision, millis = 30_000) {
+    const verification = await this.call('WaitForGeneration', { pool, revision, timeout_millis: millis }, millis + 2_000);
+    if (!verification.proven) {
+      const why = verification.missing.map(({ node, reason }) => `${node} (${reason})`).join(', ');
       throw new Error(`revision ${revision} of pool ${pool} is not verified after ${millis} ms: ${why || 'no node has installed it'}`);
     }
-    return Number(proof.generation);
+    return Number(verification.generation);
   }
 
   /**

@@ -56,7 +56,7 @@ async function change(method, request, event, options) {
   const { revision } = await cluster.write(method, request, options);
   // Only now: a write that loses against another client is rejected, and has no event.
   expected.push(event);
-  const generation = await cluster.proven(pool, revision, patience);
+  const generation = await cluster.verified(pool, revision, patience);
   await witness.generation(generation);
   return { revision, generation };
 }
@@ -139,7 +139,7 @@ async function orchestrate(segmentIsThere) {
     expected.push(`listener ${pool} created`);
     const { revision, changes } = await cluster.write('Apply', { site: site(segmentIsThere) });
     must(changes.length === whole, `${changes.length} objects were created, the dry run listed ${whole}`);
-    return `revision ${revision}, verified as generation ${await cluster.proven(pool, revision, patience)}`;
+    return `revision ${revision}, verified as generation ${await cluster.verified(pool, revision, patience)}`;
   });
 
   await step('wait until all members take traffic', async () => {
@@ -150,7 +150,7 @@ async function orchestrate(segmentIsThere) {
       }
       must(Date.now() < end, `after ${values.patience} s: ${JSON.stringify(members)}`);
     }
-    await witness.generation(await cluster.proven(pool, 0, patience));
+    await witness.generation(await cluster.verified(pool, 0, patience));
     before = await digest();
     return `digest ${before.slice(0, 16)}`;
   });

@@ -219,7 +219,7 @@ async function flips() {
   );
   const before = await standing();
   const due = new Map(before.generations);
-  const proofs = [];
+  const verifications = [];
   const wholes = [];
   try {
     for (let i = 0; i < settings.flips; i++) {
@@ -232,7 +232,7 @@ async function flips() {
       const { revision } = await cluster.write(i % 2 === 0 ? 'DrainMember' : 'EnableMember', request, {
         request_id: randomUUID(),
       });
-      await cluster.proven(pool, revision);
+      await cluster.verified(pool, revision);
       const end = performance.now();
       if (!decided.has(key)) {
         // The verification may arrive before the watch event.
@@ -241,7 +241,7 @@ async function flips() {
       if (!decided.has(key)) {
         throw failure ?? new Error(`the watch did not deliver generation ${key}`);
       }
-      proofs.push(Math.max(0, end - decided.get(key)));
+      verifications.push(Math.max(0, end - decided.get(key)));
       wholes.push(end - start);
     }
   } finally {
@@ -250,8 +250,8 @@ async function flips() {
   const after = await standing();
   const others = [...after.generations].filter(([name, generation]) => generation !== (due.get(name) ?? 0)).length;
   const what = `one of ${settings.members} members flips, ${settings.pools} pools, n=${settings.flips}`;
-  figures.add(`${what}: decided -> verified by all, p50`, quantile(proofs, 0.5), 'ms');
-  figures.add(`${what}: decided -> verified by all, p99`, quantile(proofs, 0.99), 'ms', 1_000);
+  figures.add(`${what}: decided -> verified by all, p50`, quantile(verifications, 0.5), 'ms');
+  figures.add(`${what}: decided -> verified by all, p99`, quantile(verifications, 0.99), 'ms', 1_000);
   figures.add(`${what}: requested -> verified by all, p99`, quantile(wholes, 0.99), 'ms');
   figures.add(`${what}: pools rebuilt unnecessarily`, others, 'pools', 0);
   const each = (after.flowMods - before.flowMods) / settings.flips / after.nodes;

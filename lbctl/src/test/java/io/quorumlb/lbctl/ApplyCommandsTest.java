@@ -218,7 +218,7 @@ class ApplyCommandsTest {
                         .build());
         CommandResult ran =
                 CommandResult.at(node, "apply --wait installed -f " + file).endsWith(ExitCode.SUCCESS);
-        assertTrue(ran.out().contains("2 changes, revision 7\nPROVEN: pool web, generation 5\n"), ran.out());
+        assertTrue(ran.out().contains("2 changes, revision 7\nVERIFIED: pool web, generation 5\n"), ran.out());
     }
 
     @Test
@@ -234,7 +234,7 @@ class ApplyCommandsTest {
         node.answers("Apply", applied).answers("WaitForGeneration", behind.build());
         CommandResult ran = CommandResult.at(node, "apply --wait installed --timeout 2s -f " + file)
                 .endsWith(ExitCode.FAILURE);
-        assertTrue(ran.out().contains("NOT PROVEN: revision 7\n"), ran.out());
+        assertTrue(ran.out().contains("NOT VERIFIED: revision 7\n"), ran.out());
 
         node.reset().answers("Apply", applied).fails("WaitForGeneration", Status.INVALID_ARGUMENT);
         CommandResult.at(node, "apply --wait installed -f " + file)

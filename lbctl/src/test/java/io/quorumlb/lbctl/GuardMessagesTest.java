@@ -165,7 +165,7 @@ class GuardMessagesTest {
             node.answers(
                     "UpgradePool",
                     UpgradePoolResponse.newBuilder().setRevision(3).build());
-            // Each unproven response takes one second of the wait.
+            // Each unverified response takes one second of the wait.
             for (int i = 0; i < 7; i++) {
                 node.answers("WaitForGeneration", slow.build());
             }

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class InstallWaitTest {
-    private static final WaitForGenerationResponse PROVEN = WaitForGenerationResponse.newBuilder()
+    private static final WaitForGenerationResponse VERIFIED = WaitForGenerationResponse.newBuilder()
             .setProven(true)
             .setGeneration(6)
             .addProvenBy("n1")
@@ -68,11 +68,11 @@ class InstallWaitTest {
 
     @Test
     void drainWaitsForTheRevisionOfItsWrite() {
-        node.answers("WaitForGeneration", PROVEN);
+        node.answers("WaitForGeneration", VERIFIED);
         CommandResult.at(node, "member drain web/be1")
                 .endsWith(ExitCode.SUCCESS)
                 .says("lbctl: web/be1 drained, committed as revision 18\n")
-                .writesGolden("proven.txt");
+                .writesGolden("verified.txt");
         var asked = (WaitForGenerationRequest) node.requests().getLast();
         assertEquals("web", asked.getPool());
         assertEquals(18, asked.getRevision());
@@ -83,7 +83,7 @@ class InstallWaitTest {
     void progressIsSaidWhenItChanges() {
         node.answers("WaitForGeneration", NOT_YET)
                 .answers("WaitForGeneration", NOT_YET)
-                .answers("WaitForGeneration", PROVEN);
+                .answers("WaitForGeneration", VERIFIED);
         CommandResult ran = CommandResult.at(node, "member drain web/be1").endsWith(ExitCode.SUCCESS);
         assertEquals("""
             lbctl: web/be1 drained, committed as revision 18
@@ -96,7 +96,7 @@ class InstallWaitTest {
         node.answers("WaitForGeneration", NOT_YET);
         CommandResult.at(node, "member drain web/be1 --timeout 1500ms")
                 .endsWith(ExitCode.FAILURE)
-                .writesGolden("not-proven.txt");
+                .writesGolden("not-verified.txt");
     }
 
     @Test
@@ -109,7 +109,7 @@ class InstallWaitTest {
 
     @Test
     void slowResponseDoesNotEndTheWaitBeforeItsTimeout() {
-        node.answersAfter(Duration.ofMillis(2500), "WaitForGeneration", PROVEN);
+        node.answersAfter(Duration.ofMillis(2500), "WaitForGeneration", VERIFIED);
         CommandResult.at(node, "member drain web/be1 --timeout 60s").endsWith(ExitCode.SUCCESS);
     }
 
@@ -129,10 +129,11 @@ class InstallWaitTest {
         node.answers(
                         "SetMemberWeight",
                         SetMemberWeightResponse.newBuilder().setRevision(18).build())
-                .answers("WaitForGeneration", PROVEN);
+                .answers("WaitForGeneration", VERIFIED);
         CommandResult.at(node, "-o json member weight web/be1 3")
                 .endsWith(ExitCode.SUCCESS)
-                .writes(JsonFormat.printer().alwaysPrintFieldsWithNoPresence().print(PROVEN) + System.lineSeparator());
+                .writes(JsonFormat.printer().alwaysPrintFieldsWithNoPresence().print(VERIFIED)
+                        + System.lineSeparator());
     }
 
     @Test
@@ -143,7 +144,7 @@ class InstallWaitTest {
                                 .setId(4)
                                 .setRevision(19)
                                 .build())
-                .answers("WaitForGeneration", PROVEN);
+                .answers("WaitForGeneration", VERIFIED);
         CommandResult.at(node, "member create be4 10.30.0.3:8080 --pool web --segment p3 --wait installed")
                 .endsWith(ExitCode.SUCCESS)
                 .says("member be4 created, committed as revision 19");
@@ -157,11 +158,11 @@ class InstallWaitTest {
         "pool wait web --revision 18, 0, 18, revision 18 of pool web"
     })
     void poolsAreWaitedForByThemselves(String line, long generation, long revision, String words) {
-        node.answers("WaitForGeneration", NOT_YET).answers("WaitForGeneration", PROVEN);
+        node.answers("WaitForGeneration", NOT_YET).answers("WaitForGeneration", VERIFIED);
         CommandResult.at(node, line)
                 .endsWith(ExitCode.SUCCESS)
                 .says("lbctl: waiting for %s: verified by 1 of 3 nodes; missing n2 (INSTALLING)".formatted(words))
-                .writesGolden("proven.txt");
+                .writesGolden("verified.txt");
         var asked = (WaitForGenerationRequest) node.requests().getFirst();
         assertEquals("web", asked.getPool());
         assertEquals(generation, asked.getGeneration());
@@ -194,7 +195,7 @@ class InstallWaitTest {
 
     @Test
     void servingIsMoreThanProven() {
-        node.answers("WaitForGeneration", PROVEN)
+        node.answers("WaitForGeneration", VERIFIED)
                 .answers(
                         "EnableMember",
                         EnableMemberResponse.newBuilder().setRevision(18).build())
@@ -209,7 +210,7 @@ class InstallWaitTest {
 
     @Test
     void whoNeverServesIsNotWaitedFor() {
-        node.answers("WaitForGeneration", PROVEN)
+        node.answers("WaitForGeneration", VERIFIED)
                 .answers("ExplainMember", explained(0, Ruling.RULING_DRAINED, "an operator has drained it"));
         CommandResult.at(node, "member drain web/be1 --wait serving --timeout 1h")
                 .endsWith(ExitCode.FAILURE)
@@ -231,10 +232,10 @@ class InstallWaitTest {
         node.answers(
                         "EnableMember",
                         EnableMemberResponse.newBuilder().setRevision(18).build())
-                .answers("WaitForGeneration", PROVEN)
+                .answers("WaitForGeneration", VERIFIED)
                 .neverAnswers("ExplainMember");
         try (var other = new FakeNode()) {
-            other.answers("WaitForGeneration", PROVEN)
+            other.answers("WaitForGeneration", VERIFIED)
                     .answers("ExplainMember", explained(100, Ruling.RULING_MAJORITY_UP, ""));
             CommandResult.line("member enable web/be1 --wait serving --timeout 1h --endpoints %s,%s"
                             .formatted(node.endpoint(), other.endpoint()))
@@ -265,7 +266,7 @@ class InstallWaitTest {
                 .answers(
                         "CreateMember",
                         CreateMemberResponse.newBuilder().setRevision(17).build())
-                .answers("WaitForGeneration", PROVEN);
+                .answers("WaitForGeneration", VERIFIED);
     }
 
     @ParameterizedTest

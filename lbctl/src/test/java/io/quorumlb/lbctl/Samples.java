@@ -30,7 +30,7 @@ final class Samples {
 
     private Samples() {}
 
-    /** Three nodes, one pool, everybody has proven it. */
+    /** Three nodes, one pool, verified by every node. */
     static GetClusterStatusResponse converged() {
         return GetClusterStatusResponse.newBuilder()
                 .setClusterId("demo")
@@ -51,7 +51,7 @@ final class Samples {
         behind.getReportBuilder()
                 .setLeader("")
                 .setAnnounced(false)
-                .setNotAnnouncedReason("generation 6 is not proven")
+                .setNotAnnouncedReason("generation 6 is not verified")
                 .setDatapath(SwitchReport.newBuilder()
                         .setConnected(true)
                         .setForeignFlows(1)

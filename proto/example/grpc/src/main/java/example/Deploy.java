@@ -52,9 +52,9 @@ public final class Deploy {
 
     private static void awaitProof(Channel channel, long revision) {
         var wait = WaitForGenerationRequest.newBuilder().setPool("shop").setRevision(revision);
-        var proof = node(channel).waitForGeneration(wait.build());
-        if (!proof.getProven()) {
-            throw new IllegalStateException("not proven: " + proof.getMissingList());
+        var verification = node(channel).waitForGeneration(wait.build());
+        if (!verification.getProven()) {
+            throw new IllegalStateException("not verified: " + verification.getMissingList());
         }
     }
 

@@ -97,13 +97,13 @@ final class ServingWait {
     }
 
     private ExitCode awaitInstalled(MemberPath member, long generation) {
-        WaitForGenerationResponse proof =
+        WaitForGenerationResponse verification =
                 new InstallWait(client, budget, console).await(new InstallTarget(member.pool(), generation, 0));
         console.printMessage(
-                proof.getProven()
-                        ? "%s is serving on %d nodes".formatted(member, proof.getProvenByCount())
-                        : VerificationView.progress(proof, new InstallTarget(member.pool(), generation, 0)));
-        return VerificationView.exitCode(proof);
+                verification.getProven()
+                        ? "%s is serving on %d nodes".formatted(member, verification.getProvenByCount())
+                        : VerificationView.progress(verification, new InstallTarget(member.pool(), generation, 0)));
+        return VerificationView.exitCode(verification);
     }
 
     /** Returns true if an operator has taken the member out of traffic, so that waiting is pointless. */

@@ -356,17 +356,17 @@ public final class Session {
         if (heldAtStart && options.hasTimeout()) {
             console.printMessage("waiting for an override until --timeout");
         }
-        var proof = heldAtStart && !options.hasTimeout() ? wait.peek(target) : wait.await(target, held);
-        if (!proof.getProven() && held.getAsBoolean()) {
+        var verification = heldAtStart && !options.hasTimeout() ? wait.peek(target) : wait.await(target, held);
+        if (!verification.getProven() && held.getAsBoolean()) {
             output().print(
-                            proof,
+                            verification,
                             (_, page) -> page.line(
-                                    new Cell("NOT PROVEN", Cell.Tone.BAD),
+                                    new Cell("NOT VERIFIED", Cell.Tone.BAD),
                                     Cell.of(": pool %s, a guard blocks the change".formatted(target.pool()))));
         } else {
-            output().print(proof, new VerificationView(target));
+            output().print(verification, new VerificationView(target));
         }
-        return VerificationView.exitCode(proof);
+        return VerificationView.exitCode(verification);
     }
 
     private ServingWait servingWait(ClusterClient client, TimeBudget budget) {

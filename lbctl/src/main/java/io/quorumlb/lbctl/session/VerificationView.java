@@ -18,15 +18,15 @@ record VerificationView(InstallTarget target) implements View<WaitForGenerationR
     @Override
     public void show(WaitForGenerationResponse response, Page page) {
         Cell verdict =
-                response.getProven() ? new Cell("PROVEN", Cell.Tone.GOOD) : new Cell("NOT PROVEN", Cell.Tone.BAD);
+                response.getProven() ? new Cell("VERIFIED", Cell.Tone.GOOD) : new Cell("NOT VERIFIED", Cell.Tone.BAD);
         String generation = response.getGeneration() == 0 ? "unknown" : Long.toString(response.getGeneration());
         String subject = target.pool().isEmpty()
                 ? target.describe()
                 : "pool %s, generation %s".formatted(target.pool(), generation);
         page.line(verdict, new Cell(": " + subject, Cell.Tone.PLAIN));
-        Table table = new Table("NODE", "PROOF", "DETAIL");
+        Table table = new Table("NODE", "STATE", "DETAIL");
         response.getProvenByList()
-                .forEach(node -> table.row(Cell.of(node), new Cell("proven", Cell.Tone.GOOD), Cell.of("")));
+                .forEach(node -> table.row(Cell.of(node), new Cell("verified", Cell.Tone.GOOD), Cell.of("")));
         response.getMissingList()
                 .forEach(missing -> table.row(
                         Cell.of(missing.getNode()),

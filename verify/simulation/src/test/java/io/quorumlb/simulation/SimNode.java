@@ -25,7 +25,7 @@ final class SimNode {
     private static final Duration HANDLING_PER_FIVE_NODES = Duration.ofNanos(300_000);
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    /** After a disturbance a node needs so long to prove its tables and be announced again. */
+    /** After a disturbance a node needs this long to verify its tables and be announced again. */
     private static final Duration SETTLED = Duration.ofSeconds(12);
 
     private static final Duration ROUTES_KEPT = Duration.ofSeconds(10);

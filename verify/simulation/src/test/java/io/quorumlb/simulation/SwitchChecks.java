@@ -244,12 +244,12 @@ final class SwitchChecks {
         for (PoolReport report : ReportBuilder.report(node.state(), node.now()).pools()) {
             if (report.state() == InstallState.CONVERGED && report.generation() > 0) {
                 Optional<CommittedHistory.Committed> committed = canon.generation(report.poolId(), report.generation());
-                boolean proven = committed
+                boolean verified = committed
                         .filter(known -> SlotOwners.holds(node.ovs.ownersRead(), report.poolId(), known.owners())
                                 && report.installed()
                                         .equals(Optional.of(known.generation().expected())))
                         .isPresent();
-                if (!proven) {
+                if (!verified) {
                     throw new InvariantViolation(
                             Invariant.VERIFIED_BY_READ_BACK,
                             "%s reports generation %d of pool %d as verified with digest %s, but the switch held different flows"

@@ -85,7 +85,7 @@ class ContainmentTest {
 
         cluster.answers(ClusterFixture.BE1, false);
         cluster.until(
-                () -> cluster.proven(
+                () -> cluster.verified(
                         ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
                 Duration.ofSeconds(5));
         assertEquals(

@@ -80,12 +80,12 @@ class DetectionTest {
             cluster.run(Duration.ofSeconds(5).plus(Duration.ofMillis(20L * 37 * i % 1000)));
             failure.set(cluster, true);
             times.add(cluster.until(
-                    () -> cluster.proven(
+                    () -> cluster.verified(
                             ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
                     Duration.ofSeconds(5)));
             failure.set(cluster, false);
             cluster.until(
-                    () -> cluster.proven(
+                    () -> cluster.verified(
                             ClusterFixture.FOUR_UP, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
                     Duration.ofSeconds(5));
         }

@@ -62,7 +62,7 @@ class DirectProbesTest {
 
     private void converge() {
         cluster.log.elect(ClusterFixture.N1);
-        cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N1), SOON);
+        cluster.until(() -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N1), SOON);
     }
 
     private List<ProbeTarget> probes() {

@@ -63,8 +63,8 @@ class FailedMemberClusterTest {
         reset.log.operator(new Command.UpdatePool("web", PoolFields.ON_FAILURE.to(OnFailure.RESET)));
         reset.silent(BE1, true);
         cluster.silent(BE1, true);
-        Duration out = cluster.until(() -> cluster.proven(WITHOUT_BE1, N1, N2, N3), LONG);
-        assertEquals(reset.until(() -> reset.proven(WITHOUT_BE1, N1, N2, N3), LONG), out);
+        Duration out = cluster.until(() -> cluster.verified(WITHOUT_BE1, N1, N2, N3), LONG);
+        assertEquals(reset.until(() -> reset.verified(WITHOUT_BE1, N1, N2, N3), LONG), out);
         assertTrue(keeps(BE1));
         Duration released = out.plus(cluster.until(() -> !keeps(BE1), LONG));
         assertTrue(released.toMillis() > 2_500 && released.toMillis() <= 5_500, released::toString);
@@ -77,7 +77,7 @@ class FailedMemberClusterTest {
     void refusingMemberKeepsItsConnectionsAcrossRestartsUntilItsHostDies() {
         cluster.answers(BE1, false);
         cluster.run(LONG);
-        assertTrue(cluster.proven(WITHOUT_BE1, N2) && keeps(BE1));
+        assertTrue(cluster.verified(WITHOUT_BE1, N2) && keeps(BE1));
         cluster.restartControllers(N1, N2);
         cluster.answers(BE1, false);
         cluster.log.elect(N2);
@@ -93,7 +93,7 @@ class FailedMemberClusterTest {
         respondsToArp(ClusterFixture.key(BE1).address(), ClusterFixture.mac(BE1));
         cluster.silent(BE1, true);
         cluster.run(LONG);
-        assertTrue(cluster.proven(WITHOUT_BE1, N2) && keeps(BE1));
+        assertTrue(cluster.verified(WITHOUT_BE1, N2) && keeps(BE1));
     }
 
     @Test

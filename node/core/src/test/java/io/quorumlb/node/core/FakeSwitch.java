@@ -104,6 +104,6 @@ public final class FakeSwitch {
         delta.add().stream()
                 .filter(flow -> !refusesSilently.contains(flow.key()))
                 .forEach(flow -> flows.put(flow.key(), flow));
-        return confirms ? new NodeEvent.SwitchChanged() : new NodeEvent.ChangeUnconfirmed("not proven active");
+        return confirms ? new NodeEvent.SwitchChanged() : new NodeEvent.ChangeUnconfirmed("not verified active");
     }
 }

@@ -92,7 +92,7 @@ class FlowReconcilerTest {
         assertEquals(before, n2.ovs.flows);
         assertEquals(InstallState.LAGGING, fresh.web().state());
         fresh.muted.clear();
-        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(2));
+        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(2));
     }
 
     @Test
@@ -104,13 +104,13 @@ class FlowReconcilerTest {
         cluster.run(Duration.ofSeconds(4));
         assertEquals(before, n2.ovs.flows);
         fresh.muted.clear();
-        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(2));
+        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(2));
     }
 
     @Test
     void aChangeOfMembersCostsOnlyTheDifference() {
         cluster.admin("be1", AdminState.DRAINED);
-        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), SECOND);
+        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), SECOND);
         assertEquals(1, changes(n2));
         var delta = n2.wanted(NodeEffect.ChangeSwitch.class).getFirst().delta();
         assertEquals(
@@ -122,7 +122,7 @@ class FlowReconcilerTest {
     void aChangeOfOnePoolIsProvenByReadingThatPoolAlone() {
         n2.forget();
         cluster.admin("be1", AdminState.DRAINED);
-        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), SECOND);
+        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), SECOND);
         assertEquals(
                 List.of(new TreeSet<>(List.of(ClusterFixture.WEB))),
                 n2.wanted(NodeEffect.ReadPools.class).stream()
@@ -139,7 +139,7 @@ class FlowReconcilerTest {
         assertFalse(n2.wanted(NodeEffect.ReadPools.class).isEmpty());
         assertNotEquals(InstallState.CONVERGED, n2.web().state());
         n2.ovs.refusesSilently.clear();
-        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(5));
+        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(5));
     }
 
     @Test
@@ -149,7 +149,7 @@ class FlowReconcilerTest {
             cluster.admin("be1", i % 2 == 0 ? AdminState.DRAINED : AdminState.ENABLED);
             cluster.run(Duration.ofMillis(500));
         }
-        assertTrue(n2.wanted(NodeEffect.ReadPools.class).size() >= 15, "each change is proven");
+        assertTrue(n2.wanted(NodeEffect.ReadPools.class).size() >= 15, "each change is verified");
         int audits = n2.wanted(NodeEffect.ReadSwitch.class).size();
         assertTrue(audits >= 4 && audits <= 6, "audits in 10 s: " + audits);
     }
@@ -168,7 +168,7 @@ class FlowReconcilerTest {
         assertNotEquals(InstallState.CONVERGED, n2.web().state());
         n2.muted.clear();
         cluster.until(() -> n2.ovs.flows.equals(before), SECOND);
-        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), SECOND);
+        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), SECOND);
     }
 
     @Test
@@ -271,7 +271,7 @@ class FlowReconcilerTest {
         cluster.run(Duration.ofSeconds(5));
         assertEquals(before, forwarding(fresh), "VIP, ARP and slots of the earlier life");
         assertEquals(List.of(), fresh.wanted(NodeEffect.Withdraw.class));
-        assertEquals(List.of(), fresh.wanted(NodeEffect.Announce.class), "nothing is proven");
+        assertEquals(List.of(), fresh.wanted(NodeEffect.Announce.class), "nothing is verified");
         assertFalse(fresh.state().ready());
         fresh.neighbours("p2", macs -> macs.put(Ipv4Address.parse("10.20.0.9"), ClusterFixture.mac(5)));
         cluster.until(() -> fresh.web().state() == InstallState.CONVERGED, Duration.ofSeconds(2));
@@ -297,7 +297,7 @@ class FlowReconcilerTest {
         assertTrue(n2.report().announced(), "all three build the same: the generation is wrong, not the nodes");
         cluster.node(ClusterFixture.N1).muted.clear();
         cluster.until(
-                () -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N2)
+                () -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N2)
                         && n2.report().announced(),
                 Duration.ofSeconds(6));
     }
@@ -317,7 +317,7 @@ class FlowReconcilerTest {
         assertEquals(1, n2.said("switch unavailable").size(), "said once");
         n2.ovs.reachable = true;
         cluster.until(
-                () -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N2)
+                () -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N2)
                         && n2.report().announced(),
                 SECOND);
         // Its gateway addresses were moved away meanwhile and are given back once it has been well for a while.
@@ -337,7 +337,7 @@ class FlowReconcilerTest {
                         .size());
         assertEquals(InstallState.INSTALLING, n2.web().state());
         n2.ovs.refusesSilently.clear();
-        cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N2), Duration.ofSeconds(3));
+        cluster.until(() -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N2), Duration.ofSeconds(3));
     }
 
     @Test
@@ -346,7 +346,7 @@ class FlowReconcilerTest {
         cluster.admin("be4", AdminState.DRAINED);
         cluster.until(() -> n2.web().state() == InstallState.CONVERGED && changes(n2) == 1, SECOND);
         assertEquals(n2.web().expected(), n2.web().installed());
-        assertEquals(1, n2.said("not proven active").size());
+        assertEquals(1, n2.said("not verified active").size());
         cluster.run(Duration.ofSeconds(5));
         assertEquals(List.of(), n2.wanted(NodeEffect.Withdraw.class));
         assertEquals(List.of(), n2.said("switch unavailable"));

@@ -143,7 +143,7 @@ class FlowRepairTest {
         }
         int changes = n2.wanted(NodeEffect.ChangeSwitch.class).size();
         assertTrue(changes <= RepairState.BURST + 40 / 2 + 1, "changes in 40 s: " + changes);
-        cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N2), Duration.ofSeconds(5));
+        cluster.until(() -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N2), Duration.ofSeconds(5));
         assertEquals(100, datapath().repaired().altered());
     }
 
@@ -207,7 +207,7 @@ class FlowRepairTest {
         n2.deliver(new NodeEvent.SwitchLost("silence"));
         cluster.run(Duration.ofSeconds(1));
         n2.ovs.reachable = true;
-        cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N2), Duration.ofSeconds(1));
+        cluster.until(() -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N2), Duration.ofSeconds(1));
         cluster.run(TICK);
         assertEquals(0, datapath().restarts());
         assertEquals(Duration.ZERO, datapath().lastOutage());

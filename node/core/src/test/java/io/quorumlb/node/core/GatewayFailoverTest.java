@@ -272,7 +272,7 @@ class GatewayFailoverTest {
         assertEquals(InstallState.INSTALLING, cluster.node(N3).web().state());
         assertTrue(away());
         cluster.node(N3).muted.clear();
-        cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, N3), Duration.ofSeconds(30));
+        cluster.until(() -> cluster.verified(ClusterFixture.FOUR_UP, N3), Duration.ofSeconds(30));
         cluster.run(Duration.ofSeconds(9));
         assertTrue(away());
         cluster.until(() -> !away(), Duration.ofSeconds(2));

@@ -45,7 +45,7 @@ class GenerationProposerTest {
         long before = cluster.generation();
         cluster.answers(ClusterFixture.BE1, false);
         Duration took = cluster.until(
-                () -> cluster.proven(
+                () -> cluster.verified(
                         ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
                 Duration.ofSeconds(4));
         assertTrue(took.compareTo(Duration.ofMillis(3600)) <= 0, "fall x interval + change: " + took);
@@ -56,7 +56,7 @@ class GenerationProposerTest {
         assertEquals(1, leader.said("moved=264 collateral=8").size());
         cluster.answers(ClusterFixture.BE1, true);
         cluster.until(
-                () -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
+                () -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
                 Duration.ofSeconds(3));
         assertEquals(before + 2, cluster.generation());
     }
@@ -69,7 +69,7 @@ class GenerationProposerTest {
         assertEquals(before, cluster.generation());
         cluster.node(ClusterFixture.N3).answering.remove(ClusterFixture.BE1);
         cluster.until(
-                () -> cluster.proven(
+                () -> cluster.verified(
                         ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
                 Duration.ofSeconds(6));
         assertTrue(
@@ -87,7 +87,7 @@ class GenerationProposerTest {
         assertEquals(before, cluster.generation(), "the leader alone is no majority, and the others' records are old");
         cluster.cut.clear();
         cluster.until(
-                () -> cluster.proven(
+                () -> cluster.verified(
                         ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
                 Duration.ofSeconds(3));
     }
@@ -124,9 +124,9 @@ class GenerationProposerTest {
         assertEquals(1, proposals(ClusterFixture.N1));
         leader.muted.clear();
         cluster.log.operator(leader.wanted(NodeEffect.Propose.class).getFirst().command());
-        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N1), Duration.ofSeconds(1));
+        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N1), Duration.ofSeconds(1));
         cluster.admin("be1", AdminState.ENABLED);
-        cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N1), Duration.ofSeconds(1));
+        cluster.until(() -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N1), Duration.ofSeconds(1));
         assertEquals(2, proposals(ClusterFixture.N1));
     }
 
@@ -182,13 +182,13 @@ class GenerationProposerTest {
         cluster.log.elect(ClusterFixture.N2);
         cluster.admin("be1", AdminState.DRAINED);
         cluster.until(
-                () -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2, ClusterFixture.N3),
+                () -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2, ClusterFixture.N3),
                 Duration.ofSeconds(1));
         assertEquals(1, proposals(ClusterFixture.N2));
         assertEquals(0, proposals(ClusterFixture.N3));
         leader.frozen = false;
         cluster.log.reconnect(ClusterFixture.N1);
-        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N1), Duration.ofSeconds(2));
+        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N1), Duration.ofSeconds(2));
     }
 
     @Test
@@ -201,7 +201,7 @@ class GenerationProposerTest {
         assertEquals(0, proposals(ClusterFixture.N1));
         fresh.muted.clear();
         cluster.until(
-                () -> cluster.proven(
+                () -> cluster.verified(
                         ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
                 Duration.ofSeconds(3));
     }
@@ -210,14 +210,14 @@ class GenerationProposerTest {
     void aRestartOfAllNodesKeepsTheGenerationWithoutObservations() {
         cluster.answers(ClusterFixture.BE1, false);
         cluster.until(
-                () -> cluster.proven(
+                () -> cluster.verified(
                         ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
                 Duration.ofSeconds(4));
         long before = cluster.generation();
         cluster.restartControllers(ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3);
         cluster.nodes().forEach(node -> node.muted.add(NodeEffect.Probe.class));
         cluster.until(
-                () -> cluster.proven(
+                () -> cluster.verified(
                         ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
                 Duration.ofSeconds(1));
         cluster.run(Duration.ofSeconds(10));
@@ -243,7 +243,7 @@ class GenerationProposerTest {
     void weightsAndNewMembersAreCommitted() {
         cluster.log.operator(Command.setMemberWeight("web", "be1", 3));
         cluster.until(
-                () -> cluster.proven("10da32ec0424f2ae", ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
+                () -> cluster.verified("10da32ec0424f2ae", ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
                 Duration.ofSeconds(1));
         assertEquals("be1 weight 1 -> 3", current().reason());
     }

@@ -18,19 +18,19 @@ class GenerationVerificationsTest {
     private final SimCluster cluster = SimCluster.converged();
     private final NodeDriver n1 = cluster.node(ClusterFixture.N1);
 
-    private GenerationVerification proof(long generation) {
+    private GenerationVerification verification(long generation) {
         return GenerationVerifications.of(n1.state(), ClusterFixture.WEB, generation, 0, cluster.now());
     }
 
     @Test
     void allThreeHaveProvenTheCurrentGenerationAndAnyEarlierOne() {
         long current = cluster.generation();
-        assertTrue(proof(current).complete());
+        assertTrue(verification(current).complete());
         assertEquals(
                 List.of(ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
-                proof(current).verifiedBy());
-        assertTrue(proof(current - 1).complete());
-        assertFalse(proof(current + 1).complete(), "nobody has what is not committed");
+                verification(current).verifiedBy());
+        assertTrue(verification(current - 1).complete());
+        assertFalse(verification(current + 1).complete(), "nobody has what is not committed");
     }
 
     @Test
@@ -38,11 +38,11 @@ class GenerationVerificationsTest {
         cluster.node(ClusterFixture.N3).muted.add(NodeEffect.ChangeSwitch.class);
         cluster.admin("be1", AdminState.DRAINED);
         cluster.run(Duration.ofSeconds(1));
-        GenerationVerification proof = proof(cluster.generation());
-        assertFalse(proof.complete());
-        assertEquals(List.of(ClusterFixture.N1, ClusterFixture.N2), proof.verifiedBy());
-        assertEquals(ClusterFixture.N3, proof.missing().getFirst().node());
-        assertTrue(proof.missing().getFirst().reason().startsWith("INSTALLING generation"));
+        GenerationVerification verification = verification(cluster.generation());
+        assertFalse(verification.complete());
+        assertEquals(List.of(ClusterFixture.N1, ClusterFixture.N2), verification.verifiedBy());
+        assertEquals(ClusterFixture.N3, verification.missing().getFirst().node());
+        assertTrue(verification.missing().getFirst().reason().startsWith("INSTALLING generation"));
     }
 
     @Test
@@ -51,10 +51,10 @@ class GenerationVerificationsTest {
         cluster.run(Duration.ofSeconds(3));
         cluster.admin("be1", AdminState.DRAINED);
         cluster.run(Duration.ofSeconds(1));
-        GenerationVerification proof = proof(cluster.generation());
-        assertTrue(proof.complete());
-        assertFalse(proof.missing().getFirst().reachable());
-        assertTrue(proof.missing().getFirst().reason().startsWith("unreachable for"));
+        GenerationVerification verification = verification(cluster.generation());
+        assertTrue(verification.complete());
+        assertFalse(verification.missing().getFirst().reachable());
+        assertTrue(verification.missing().getFirst().reason().startsWith("unreachable for"));
     }
 
     @Test
@@ -62,9 +62,9 @@ class GenerationVerificationsTest {
         cluster.node(ClusterFixture.N2).frozen = true;
         cluster.node(ClusterFixture.N3).frozen = true;
         cluster.run(Duration.ofSeconds(3));
-        GenerationVerification proof = proof(cluster.generation());
-        assertEquals(List.of(ClusterFixture.N1), proof.verifiedBy());
-        assertFalse(proof.complete());
+        GenerationVerification verification = verification(cluster.generation());
+        assertEquals(List.of(ClusterFixture.N1), verification.verifiedBy());
+        assertFalse(verification.complete());
     }
 
     @Test

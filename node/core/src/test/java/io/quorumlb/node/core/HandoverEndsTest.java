@@ -28,7 +28,7 @@ class HandoverEndsTest {
     @Test
     void afterFiveMinutesConnectionsAreRemembered() {
         cluster.admin("be1", AdminState.DRAINED);
-        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(2));
+        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(2));
         PoolGeneration drained = current();
         assertTrue(drained.handoverFrom() > 0);
         cluster.run(Duration.ofSeconds(290));
@@ -44,7 +44,7 @@ class HandoverEndsTest {
         cluster.log.operator(new Command.CreateListener(
                 "web", TestObjects.listener(0, "dns", ClusterFixture.VIP, Protocol.UDP, 53, ClusterFixture.WEB)));
         cluster.admin("be1", AdminState.DRAINED);
-        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(2));
+        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(2));
         PoolGeneration drained = current();
         cluster.run(Duration.ofSeconds(7));
         assertEquals(drained, current());
@@ -64,7 +64,7 @@ class HandoverEndsTest {
     @Test
     void whenANodeIsGoneThatIsSoAtOnce() {
         cluster.admin("be1", AdminState.DRAINED);
-        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(2));
+        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(2));
         assertEquals(Remembered.NOTHING, current().remembered());
         cluster.node(ClusterFixture.N3).frozen = true;
         cluster.until(() -> current().remembered() == Remembered.EVERYTHING, Duration.ofSeconds(5));
@@ -75,7 +75,7 @@ class HandoverEndsTest {
         cluster.node(ClusterFixture.N3).frozen = true;
         cluster.run(Duration.ofSeconds(10));
         cluster.admin("be1", AdminState.DRAINED);
-        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(2));
+        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(2));
         cluster.run(Duration.ofSeconds(30));
         assertEquals(
                 Remembered.NOTHING,
@@ -127,6 +127,6 @@ class HandoverEndsTest {
         cluster.until(() -> current().handoverFrom() == 0, Duration.ofMinutes(62));
         cluster.run(Duration.ofSeconds(2));
         assertFalse(cluster.node(ClusterFixture.N1).web().hasOlderConnections());
-        assertTrue(cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2));
+        assertTrue(cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2));
     }
 }

@@ -40,7 +40,7 @@ class HashFingerprintTest {
         ClusterFixture.configure(cluster.log);
         cluster.log.elect(ClusterFixture.N1);
         cluster.until(
-                () -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N1, ClusterFixture.N2),
+                () -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N1, ClusterFixture.N2),
                 Duration.ofSeconds(8));
         cluster.until(() -> outOfService(cluster), Duration.ofSeconds(8));
         NodeDriver differs = cluster.node(ClusterFixture.N3);

@@ -35,7 +35,7 @@ class LeaderStepDownTest {
         assertEquals("receives gossip from 1 of 3 voters (2 required)", effect.reason());
         cluster.answers(ClusterFixture.BE1, false);
         cluster.until(
-                () -> cluster.proven(
+                () -> cluster.verified(
                         ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
                 Duration.ofSeconds(4));
         assertTrue(cluster.node(ClusterFixture.N2).state().leadership() instanceof Leadership.Leading);

@@ -69,7 +69,7 @@ class MaintenanceTest {
         assertEquals(
                 "maintenance (new disk, by admin)", cluster.node(N1).report().notAnnouncedReason());
         // Packets that still arrive are forwarded. The gateway move may still be being installed.
-        cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, N1), Duration.ofMillis(100));
+        cluster.until(() -> cluster.verified(ClusterFixture.FOUR_UP, N1), Duration.ofMillis(100));
         cluster.run(Duration.ofSeconds(30));
         assertFalse(announced(N1) || ownsGateways(N1) || leads(N1));
         assertTrue(announced(N2) && announced(N3));
@@ -90,7 +90,7 @@ class MaintenanceTest {
         cluster.restartControllers(N3);
         cluster.run(Duration.ofSeconds(20));
         assertFalse(announced(N3) || ownsGateways(N3));
-        assertTrue(cluster.proven(ClusterFixture.FOUR_UP, N3));
+        assertTrue(cluster.verified(ClusterFixture.FOUR_UP, N3));
         set(N3, Service.IN);
         cluster.until(() -> announced(N3), SOON);
         cluster.until(() -> ownsGateways(N3), Duration.ofSeconds(15));
@@ -108,14 +108,14 @@ class MaintenanceTest {
         assertFalse(announced(N3));
         cluster.node(N3).ovs.reachable = true;
         cluster.until(() -> announced(N3), Duration.ofSeconds(5));
-        assertTrue(cluster.proven(ClusterFixture.FOUR_UP, N3));
+        assertTrue(cluster.verified(ClusterFixture.FOUR_UP, N3));
     }
 
     /** Where slots have just moved, connections that come from elsewhere must find their members. */
     @Test
     void theOthersAreReadyForItsConnectionsBeforeItsRoutesGo() {
         cluster.admin("be1", AdminState.DRAINED);
-        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, N1, N2, N3), SOON);
+        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, N1, N2, N3), SOON);
         set(N2, Service.OUT);
         cluster.until(
                 () -> {

@@ -97,7 +97,7 @@ class MembershipChangesTest {
         assertEquals(2, cluster.node(N1).state().settings().majority());
         assertFalse(cluster.node(N1).state().gossip().peers().containsKey(N3));
         assertTrue(cluster.node(N1).report().announced());
-        assertTrue(cluster.proven(ClusterFixture.FOUR_UP, N1, N2));
+        assertTrue(cluster.verified(ClusterFixture.FOUR_UP, N1, N2));
     }
 
     @Test
@@ -116,7 +116,7 @@ class MembershipChangesTest {
         cluster.restartControllers(N3);
         cluster.until(() -> member(N3).role() == VotingRole.VOTER, SECOND.multipliedBy(10));
         assertEquals("second folder", member(N3).disk());
-        assertTrue(cluster.proven(ClusterFixture.FOUR_UP, N3));
+        assertTrue(cluster.verified(ClusterFixture.FOUR_UP, N3));
     }
 
     @Test

@@ -32,7 +32,7 @@ class PacketMarkTest {
         ClusterFixture.configure(cluster.log);
         cluster.log.elect(ClusterFixture.N1);
         cluster.until(
-                () -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
+                () -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
                 LIMIT);
     }
 

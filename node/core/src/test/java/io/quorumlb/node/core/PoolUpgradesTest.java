@@ -42,7 +42,7 @@ class PoolUpgradesTest {
         assertEquals(HashAlgoVersion.V2, current().algorithm());
         assertTrue(current().handoverFrom() > 0, "connections stay");
         String digest = current().expected().toString();
-        cluster.until(() -> cluster.proven(digest, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3), SOON);
+        cluster.until(() -> cluster.verified(digest, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3), SOON);
         assertEquals(Optional.empty(), pool().upgrade());
     }
 
@@ -127,7 +127,7 @@ class PoolUpgradesTest {
         cluster.run(Duration.ofSeconds(2));
         cluster.answers(ClusterFixture.BE1, false);
         cluster.until(
-                () -> cluster.proven(
+                () -> cluster.verified(
                         ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
                 Duration.ofSeconds(5));
         assertEquals(1024, current().slots());

@@ -50,12 +50,12 @@ class ProcessPauseTest {
         n3.muted.add(NodeEffect.ReadSwitch.class);
         cluster.run(Duration.ofSeconds(2));
         assertTrue(n3.state().log().caughtUp());
-        assertEquals(InstallState.INSTALLING, n3.web().state(), "an old proof is none");
+        assertEquals(InstallState.INSTALLING, n3.web().state(), "a verification from before the pause does not count");
         assertEquals(List.of(), n3.wanted(NodeEffect.Announce.class));
         assertEquals(List.of(), n3.wanted(NodeEffect.Withdraw.class));
         n3.muted.clear();
         n3.deliver(n3.ovs.readBack(0));
-        cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N3), Duration.ofSeconds(1));
+        cluster.until(() -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N3), Duration.ofSeconds(1));
         assertEquals(1, n3.wanted(NodeEffect.ChangeSwitch.class).size());
     }
 
@@ -99,7 +99,7 @@ class ProcessPauseTest {
         cluster.log.elect(ClusterFixture.N2);
         cluster.admin("be1", AdminState.DRAINED);
         cluster.until(
-                () -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2, ClusterFixture.N3),
+                () -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2, ClusterFixture.N3),
                 Duration.ofSeconds(1));
         cluster.run(Duration.ofSeconds(5));
         long before = cluster.generation();
@@ -111,7 +111,7 @@ class ProcessPauseTest {
         assertEquals(List.of(), n1.wanted(NodeEffect.ChangeSwitch.class));
         assertEquals(before, cluster.generation());
         cluster.log.reconnect(ClusterFixture.N1);
-        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N1), Duration.ofSeconds(1));
+        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N1), Duration.ofSeconds(1));
     }
 
     @Test

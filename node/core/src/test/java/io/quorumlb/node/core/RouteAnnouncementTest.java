@@ -72,7 +72,7 @@ class RouteAnnouncementTest {
         n1.neighbours("uplink", SortedMap::clear);
         ClusterFixture.configure(cluster.log);
         cluster.log.elect(ClusterFixture.N2);
-        cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N1), Duration.ofSeconds(5));
+        cluster.until(() -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N1), Duration.ofSeconds(5));
         cluster.run(Duration.ofSeconds(2));
         assertFalse(n1.report().announced());
         assertEquals(
@@ -115,9 +115,9 @@ class RouteAnnouncementTest {
         assertEquals(List.of(), n1.wanted(NodeEffect.Withdraw.class));
         assertEquals(List.of(), n1.wanted(NodeEffect.ChangeSwitch.class));
         assertEquals(flows, n1.ovs.flows);
-        assertEquals(InstallState.LAGGING, n1.web().state(), "it proves nothing");
+        assertEquals(InstallState.LAGGING, n1.web().state(), "it verifies nothing");
         cluster.log.elect(ClusterFixture.N2);
-        cluster.until(() -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N1), Duration.ofSeconds(5));
+        cluster.until(() -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N1), Duration.ofSeconds(5));
         assertEquals(0, n1.report().datapath().flowModsSent());
         n1.forget();
         cluster.run(Duration.ofSeconds(5));
@@ -154,7 +154,7 @@ class RouteAnnouncementTest {
         List.of(1, 2, 3, 4).forEach(member -> cluster.answers(member, false));
         cluster.run(Duration.ofSeconds(5));
         PoolReport web = cluster.node(ClusterFixture.N1).web();
-        assertEquals(InstallState.CONVERGED, web.state(), "the empty table is proven");
+        assertEquals(InstallState.CONVERGED, web.state(), "the empty table is verified");
         assertTrue(cluster.node(ClusterFixture.N1).report().announced(), "fail-close drops and counts");
     }
 }

@@ -64,14 +64,14 @@ class ServiceReadinessTest {
         assertTrue(n1.report().announced() && n2.report().announced());
 
         cluster.admin("be1", AdminState.DRAINED);
-        cluster.until(() -> cluster.proven(ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2), SECOND);
-        GenerationVerification proof =
+        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N1, ClusterFixture.N2), SECOND);
+        GenerationVerification verification =
                 GenerationVerifications.of(n1.state(), ClusterFixture.WEB, cluster.generation(), 0, cluster.now());
         assertEquals(
                 List.of(ClusterFixture.N1, ClusterFixture.N2),
-                proof.verifiedBy(),
+                verification.verifiedBy(),
                 "only nodes in service are waited for");
-        assertTrue(proof.complete());
+        assertTrue(verification.complete());
         cluster.run(SECOND);
         assertEquals(
                 ClusterFixture.WITHOUT_BE1,

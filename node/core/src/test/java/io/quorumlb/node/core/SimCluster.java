@@ -70,7 +70,7 @@ final class SimCluster {
         ClusterFixture.configure(cluster.log);
         cluster.log.elect(ClusterFixture.N1);
         cluster.until(
-                () -> cluster.proven(ClusterFixture.FOUR_UP, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3)
+                () -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3)
                         && cluster.nodes().stream()
                                 .allMatch(node -> node.report().announced()),
                 Duration.ofSeconds(5));
@@ -161,13 +161,13 @@ final class SimCluster {
         return now.since(start);
     }
 
-    /** Returns true if each of the nodes has proven a generation with this digest. */
-    boolean proven(String digest, NodeId... ids) {
+    /** Returns true if each of the nodes has verified a generation with this digest. */
+    boolean verified(String digest, NodeId... ids) {
         for (NodeId id : ids) {
-            boolean proven = node(id).report().pools().stream()
+            boolean verified = node(id).report().pools().stream()
                     .anyMatch(pool -> pool.state() == InstallState.CONVERGED
                             && pool.installed().map(Object::toString).equals(Optional.of(digest)));
-            if (!proven) {
+            if (!verified) {
                 return false;
             }
         }

@@ -148,13 +148,13 @@ class TrackedHandoverTest {
                 },
                 SHORT);
         assertEquals(Set.of(N1, N2, N3), confirmed);
-        cluster.until(() -> cluster.proven(WITHOUT_BE1, N1, N2, N3), SHORT);
+        cluster.until(() -> cluster.verified(WITHOUT_BE1, N1, N2, N3), SHORT);
 
         assertEquals(Map.of(), cluster.log.state().handovers().unconfirmed());
 
         cluster.forget();
         cluster.admin("be1", AdminState.ENABLED);
-        cluster.until(() -> cluster.proven(FOUR_UP, N1, N2, N3), SHORT);
+        cluster.until(() -> cluster.verified(FOUR_UP, N1, N2, N3), SHORT);
         assertTrue(
                 cluster.node(N1).wanted(NodeEffect.Propose.class).stream()
                         .noneMatch(proposal -> proposal.command() instanceof Command.TrackSlots),
@@ -182,7 +182,7 @@ class TrackedHandoverTest {
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.ON_FAILURE.to(OnFailure.DRAIN)));
         cluster.answers(1, false);
         cluster.until(this::running, Duration.ofSeconds(5));
-        cluster.until(() -> cluster.proven(WITHOUT_BE1, N1, N2, N3), SHORT);
+        cluster.until(() -> cluster.verified(WITHOUT_BE1, N1, N2, N3), SHORT);
         assertTrue(cluster.node(N1).wanted(NodeEffect.Propose.class).stream()
                 .noneMatch(proposal -> proposal.command() instanceof Command.TrackSlots));
         assertEquals(Set.of(), tracking(N2).lostTcp());

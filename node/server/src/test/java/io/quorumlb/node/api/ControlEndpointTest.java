@@ -136,12 +136,12 @@ class ControlEndpointTest {
 
     @Test
     void aProvenGenerationIsShownWithItsTable() {
-        WaitForGenerationResponse proven = bothTakeTraffic();
-        assertTrue(proven.getProven(), proven::toString);
-        assertEquals(List.of("n1"), proven.getProvenByList());
-        assertEquals(0, proven.getMissingCount());
+        WaitForGenerationResponse verified = bothTakeTraffic();
+        assertTrue(verified.getProven(), verified::toString);
+        assertEquals(List.of("n1"), verified.getProvenByList());
+        assertEquals(0, verified.getMissingCount());
         GetPoolSlotsResponse slots = slots();
-        assertEquals(proven.getGeneration(), slots.getGeneration());
+        assertEquals(verified.getGeneration(), slots.getGeneration());
         assertEquals(256, slots.getOwnersCount());
         assertEquals(
                 256,

@@ -219,15 +219,15 @@ class GenerationHistoryTest {
                         .setMember("be1")
                         .build())
                 .getRevision();
-        var proof = api.waitForGeneration(WaitForGenerationRequest.newBuilder()
+        var verification = api.waitForGeneration(WaitForGenerationRequest.newBuilder()
                 .setPool("web")
                 .setRevision(revision)
                 .setTimeoutMillis(300)
                 .build());
-        assertFalse(proof.getProven());
-        assertEquals(0, proof.getProvenByCount());
-        assertEquals(1, proof.getMissingCount());
-        String reason = proof.getMissing(0).getReason();
+        assertFalse(verification.getProven());
+        assertEquals(0, verification.getProvenByCount());
+        assertEquals(1, verification.getMissingCount());
+        String reason = verification.getMissing(0).getReason();
         assertTrue(reason.contains("; held by ") && reason.contains("'lbctl pool override web' allows it"), reason);
     }
 }

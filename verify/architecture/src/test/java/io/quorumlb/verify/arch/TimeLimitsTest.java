@@ -8,9 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,8 +18,6 @@ class TimeLimitsTest {
     /** Benchmarks, tools, the oracle of the fuzzer, and this class. */
     private static final Pattern EXEMPT = Pattern.compile(
             "verify/benchmarks/.*|.*/(\\w*Bench\\w*|LatencyProbeNode|RecordCaptures|FuzzCase|TimeLimitsTest)\\.java");
-
-    private static final Set<String> SKIPPED = Set.of(".git", "target", "node_modules");
 
     /** An assertion that something happens in less than a minute. To wait briefly for nothing is fine. */
     private static final Pattern LIMIT = Pattern.compile(String.join(
@@ -36,7 +32,7 @@ class TimeLimitsTest {
     @Test
     void noTestLimitsTime() throws IOException {
         List<String> found = new ArrayList<>();
-        for (Path file : testSources(Repository.ROOT)) {
+        for (Path file : SourceFiles.matching(".*/src/test/java/.*\\.java")) {
             String name = Repository.ROOT.relativize(file).toString();
             if (!EXEMPT.matcher(name).matches()) {
                 LIMIT.matcher(Files.readString(file)).results().forEach(hit -> found.add(name + ": " + hit.group()));
@@ -57,20 +53,5 @@ class TimeLimitsTest {
             """)
     void recognisesALimit(boolean limit, String code) {
         assertEquals(limit, LIMIT.matcher(code).find());
-    }
-
-    private static List<Path> testSources(Path directory) throws IOException {
-        List<Path> sources = new ArrayList<>();
-        try (Stream<Path> entries = Files.list(directory)) {
-            for (Path entry : entries.sorted().toList()) {
-                if (Files.isDirectory(entry)
-                        && !SKIPPED.contains(entry.getFileName().toString())) {
-                    sources.addAll(testSources(entry));
-                } else if (entry.toString().matches(".*/src/test/java/.*\\.java")) {
-                    sources.add(entry);
-                }
-            }
-        }
-        return sources;
     }
 }

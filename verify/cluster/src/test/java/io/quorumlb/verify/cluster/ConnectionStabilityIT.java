@@ -97,15 +97,15 @@ final class ConnectionStabilityIT {
         NodeApi api = lab.api("n1");
         try (HeldConnections older = web.open()) {
             assertAllAnswer(web.before(), older.opened());
-            proven(api, api.drain(MEMBER));
+            verified(api, api.drain(MEMBER));
             assertAllAnswer(web.before(), older.ask());
             try (HeldConnections newer =
                     HeldConnections.open(LabPool.WEB, PORTS_OF_PLANS + 1000, PORTS_OF_PLANS + 1999)) {
                 Round opened = newer.opened();
                 assertFalse(opened.members().containsValue(MEMBER), "new connections to a drained member");
-                proven(api, api.setWeight("be2", 3));
-                proven(api, api.enable(MEMBER));
-                proven(api, api.setWeight("be2", 1));
+                verified(api, api.setWeight("be2", 3));
+                verified(api, api.enable(MEMBER));
+                verified(api, api.setWeight("be2", 1));
                 assertAllAnswer(opened.members(), newer.ask());
                 assertAllAnswer(web.before(), older.ask());
             }
@@ -116,7 +116,7 @@ final class ConnectionStabilityIT {
         lab.awaitConverged(Lab.ALL);
     }
 
-    private static void proven(NodeApi api, long revision) {
+    private static void verified(NodeApi api, long revision) {
         assertTrue(api.waitFor(revision, Await.HANG).getProven());
     }
 

@@ -50,8 +50,8 @@ final class ControllerIT {
             String now = container.controller();
             return now.equals(old) || now.isEmpty() ? Optional.of("pid " + now) : Optional.empty();
         });
-        Duration proven =
-                sinceKill.until("the new controller has proven its switch", () -> lab.installed(node, Lab.ALL));
+        Duration verified =
+                sinceKill.until("the new controller has verified its switch", () -> lab.installed(node, Lab.ALL));
         double elapsed = sinceKill.elapsed().toNanos() / 1e9;
         SwitchDump after = lab.dump(node);
 
@@ -61,7 +61,7 @@ final class ControllerIT {
                 .toList();
         assertEquals(List.of(), young, "flows younger than the kill");
         // After a longer outage the node's gateways move, which changes flows.
-        boolean swift = proven.compareTo(ABANDONED) < 0;
+        boolean swift = verified.compareTo(ABANDONED) < 0;
         if (swift) {
             assertEquals(before.rows(), after.rows());
         }
@@ -69,8 +69,8 @@ final class ControllerIT {
         Traffic longLived = established.join();
         NodeReport report = lab.api(node).report();
         Measurements.print(
-                "killed controller of %s: successor proved the switch after %s with %d flow-mods; 500/s: %s; long-lived: %s",
-                node, Measurements.millis(proven), report.getDatapath().getFlowModsSent(), fresh, longLived);
+                "killed controller of %s: successor verified the switch after %s with %d flow-mods; 500/s: %s; long-lived: %s",
+                node, Measurements.millis(verified), report.getDatapath().getFlowModsSent(), fresh, longLived);
         assertTrue(!swift || report.getDatapath().getFlowModsSent() == 0, report.toString());
         assertEquals(0, fresh.lost(), fresh.toString());
         assertEquals(0, dropped(after) - dropped(before), "packets dropped by tables 8 to 25 of " + node);

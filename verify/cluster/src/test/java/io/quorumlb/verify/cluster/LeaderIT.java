@@ -60,20 +60,20 @@ final class LeaderIT {
             });
             long revision = witness.drain("be2");
             Duration written = since.elapsed();
-            WaitForGenerationResponse proof = witness.waitFor(revision, Await.HANG);
-            Duration proven = since.elapsed();
-            assertTrue(proof.getProven(), proof.toString());
-            assertEquals(others, proof.getProvenByList());
+            WaitForGenerationResponse verification = witness.waitFor(revision, Await.HANG);
+            Duration verified = since.elapsed();
+            assertTrue(verification.getProven(), verification.toString());
+            assertEquals(others, verification.getProvenByList());
             lab.awaitInstalled(PollTimer.start(), others, Lab.WEB_WITHOUT_BE2);
-            assertEquals(Lab.ALL, frozenTables(proof, leader, lab), "the frozen node cannot have changed");
+            assertEquals(Lab.ALL, frozenTables(verification, leader, lab), "the frozen node cannot have changed");
             Measurements.print(
-                    "frozen leader %s: route gone after %s, another leads after %s, drain committed after %s, proven by %s after %s",
+                    "frozen leader %s: route gone after %s, another leads after %s, drain committed after %s, verified by %s after %s",
                     leader,
                     Measurements.millis(gone),
                     Measurements.millis(elected),
                     Measurements.millis(written),
-                    proof.getProvenByList(),
-                    Measurements.millis(proven));
+                    verification.getProvenByList(),
+                    Measurements.millis(verified));
             Measurements.print("frozen leader: traffic at 50/s for 8 s: %s", traffic.join());
         } finally {
             lab.container(leader).unpause();
@@ -89,8 +89,8 @@ final class LeaderIT {
     }
 
     /** Returns the last tables that the other nodes received from the frozen node. */
-    private static PoolDigests frozenTables(WaitForGenerationResponse proof, String frozen, Lab lab) {
-        String witness = proof.getProvenBy(0);
+    private static PoolDigests frozenTables(WaitForGenerationResponse verification, String frozen, Lab lab) {
+        String witness = verification.getProvenBy(0);
         return PoolDigests.installed(NodeApi.reportOf(lab.api(witness).status(), frozen));
     }
 
@@ -114,11 +114,11 @@ final class LeaderIT {
                                     .findFirst());
             var since = PollTimer.start();
             long revision = lab.api(third).drain("be2");
-            WaitForGenerationResponse proof = lab.api(other).waitFor(revision, Await.HANG);
-            assertTrue(proof.getProven(), proof.toString());
-            assertEquals(Lab.NODES, proof.getProvenByList());
+            WaitForGenerationResponse verification = lab.api(other).waitFor(revision, Await.HANG);
+            assertTrue(verification.getProven(), verification.toString());
+            assertEquals(Lab.NODES, verification.getProvenByList());
             Measurements.print(
-                    "link %s-%s cut: oldest record of each other %d ms, a drain is proven to %s by all after %s",
+                    "link %s-%s cut: oldest record of each other %d ms, a drain is verified to %s by all after %s",
                     leader, other, oldest.get().toMillis(), other, Measurements.millis(since.elapsed()));
             var write = PollTimer.start();
             var _ = lab.api(other).enable("be2");

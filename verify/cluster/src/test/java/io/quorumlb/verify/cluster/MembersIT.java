@@ -54,14 +54,14 @@ final class MembersIT {
         try {
             var since = PollTimer.start();
             long revision = lab.api("n2").drain("be1");
-            WaitForGenerationResponse proof = lab.api("n2").waitFor(revision, Await.HANG);
-            Duration proven = since.elapsed();
-            assertTrue(proof.getProven(), proof.toString());
-            assertEquals(Lab.NODES, proof.getProvenByList());
+            WaitForGenerationResponse verification = lab.api("n2").waitFor(revision, Await.HANG);
+            Duration verified = since.elapsed();
+            assertTrue(verification.getProven(), verification.toString());
+            assertEquals(Lab.NODES, verification.getProvenByList());
             Duration seen = lab.awaitInstalled(since, Lab.NODES, Lab.WEB_WITHOUT_BE1);
             Measurements.print(
-                    "drained be1: proven after %s, seen by all after %s",
-                    Measurements.millis(proven), Measurements.millis(seen));
+                    "drained be1: verified after %s, seen by all after %s",
+                    Measurements.millis(verified), Measurements.millis(seen));
             Traffic traffic = lab.traffic("--count", "100");
             assertEquals(100, traffic.answered(), traffic.toString());
             assertFalse(traffic.members().containsKey("be1"), traffic.toString());
@@ -78,8 +78,8 @@ final class MembersIT {
     void weightsSetTheShares(Lab lab) {
         try {
             long revision = lab.api("n1").setWeight("be1", 3);
-            WaitForGenerationResponse proof = lab.api("n1").waitFor(revision, Await.HANG);
-            assertTrue(proof.getProven(), proof.toString());
+            WaitForGenerationResponse verification = lab.api("n1").waitFor(revision, Await.HANG);
+            assertTrue(verification.getProven(), verification.toString());
             lab.awaitInstalled(PollTimer.start(), Lab.NODES, WEIGHTS_3111);
             assertEquals(
                     Map.of("be1", 513, "be2", 170, "be3", 171, "be4", 170),

@@ -133,9 +133,9 @@ final class MixedVersionsIT {
 
     private static void assertVerifiedByAll(Lab lab, long revision) {
         for (String node : Lab.NODES) {
-            WaitForGenerationResponse proof = lab.api(node).waitFor(revision, WRITE);
-            assertTrue(proof.getProven(), proof.toString());
-            assertEquals(Lab.NODES, proof.getProvenByList());
+            WaitForGenerationResponse verification = lab.api(node).waitFor(revision, WRITE);
+            assertTrue(verification.getProven(), verification.toString());
+            assertEquals(Lab.NODES, verification.getProvenByList());
         }
     }
 

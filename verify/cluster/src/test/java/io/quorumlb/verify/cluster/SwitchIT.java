@@ -36,11 +36,11 @@ final class SwitchIT {
             boolean ok = now.getRestarts() == before.getRestarts() + 1 && now.getLastOutageMillis() > 0;
             return ok ? Optional.empty() : Optional.of(now.toString());
         });
-        Duration proven = since.until("its tables are proven", () -> lab.installed(node, Lab.ALL));
+        Duration verified = since.until("its tables are verified", () -> lab.installed(node, Lab.ALL));
         SwitchReport after = lab.api(node).report().getDatapath();
         Measurements.print(
-                "killed ovs-vswitchd of %s: proven again after %s; the node says %d ms from gone to proven",
-                node, Measurements.millis(proven), after.getLastOutageMillis());
+                "killed ovs-vswitchd of %s: verified again after %s; the node says %d ms from gone to verified",
+                node, Measurements.millis(verified), after.getLastOutageMillis());
         assertEquals(before.getRepairedFlows(), after.getRepairedFlows(), "a restart is no repair");
         lab.awaitConverged(Lab.ALL);
     }
