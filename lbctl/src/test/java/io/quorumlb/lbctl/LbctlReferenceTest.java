@@ -5,13 +5,19 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.testing.GeneratedFile;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Generates the lbctl reference from the picocli model. */
 class LbctlReferenceTest {
     private static final Pattern VARIABLE = Pattern.compile("LBCTL_[A-Z_]+");
+
+    /** Fewer options than this are repeated, because that is easier to read than a link. */
+    private static final int SHARED_OPTIONS_MIN = 6;
 
     private static final String INTRODUCTION = """
             # lbctl
@@ -28,6 +34,9 @@ class LbctlReferenceTest {
 
     private final CommandHelp root = new CommandHelp(Lbctl.fullCommandLine().getCommandSpec());
     private final StringBuilder page = new StringBuilder(INTRODUCTION);
+
+    /** The options in each command's table so far, by the command's name. */
+    private final Map<String, List<Item>> describedOptions = new LinkedHashMap<>();
 
     @Test
     void referenceIsCurrent() {
@@ -90,8 +99,30 @@ class LbctlReferenceTest {
         }
         page.append("\n```text\n%s\n```\n".formatted(command.synopsis()));
         table("Argument", command.arguments());
-        table("Option", command.options());
+        options(command);
         page.append("\n```sh\n%s\n```\n".formatted(String.join("\n", command.examples())));
+    }
+
+    /** Lists a command's options. A large group that an earlier command describes is only named, with a link to it. */
+    private void options(CommandHelp command) {
+        List<Item> remaining = new ArrayList<>(command.options());
+        var references = new StringBuilder();
+        describedOptions.forEach((earlier, described) -> {
+            List<Item> shared = remaining.stream().filter(described::contains).toList();
+            if (shared.size() >= SHARED_OPTIONS_MIN) {
+                remaining.removeAll(shared);
+                references.append("\nOptions shared with [`%s`](#%s): %s.\n"
+                        .formatted(
+                                earlier,
+                                earlier.replace(' ', '-'),
+                                shared.stream()
+                                        .map(option -> "`" + option.syntax().replaceFirst("(?<!,) .*", "") + "`")
+                                        .collect(Collectors.joining(", "))));
+            }
+        });
+        describedOptions.put(command.name(), remaining);
+        table("Option", remaining);
+        page.append(references);
     }
 
     private void index(String heading, List<CommandHelp> commands) {
