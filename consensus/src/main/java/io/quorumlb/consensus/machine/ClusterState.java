@@ -141,8 +141,8 @@ public record ClusterState(
                 .model(next.stamped(model, revision + 1))
                 .lastIds(ids)
                 .history(kept)
-                .discoveryProblems(DiscoveryCommands.remainingProblems(this, next))
-                .movedGateways(GatewayAssignments.validMoves(movedGateways, next.segments()))
+                .discoveryProblems(RetainedState.discoveryProblems(this, next))
+                .movedGateways(RetainedState.validMoves(movedGateways, next.segments()))
                 .timers(timers.after(model, next))
                 .build();
         if (!ownership.vips().isEmpty()) {

@@ -4,7 +4,6 @@ import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Discovery;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
@@ -61,7 +60,7 @@ final class DiscoveryCommands {
     }
 
     private static ApplyResult edit(ClusterState state, Pool pool, List<DiscoveredMember> members) {
-        var transaction = new ConfigTransaction(state, StateMachine.RUN_TO_COMPLETION);
+        var transaction = new ConfigTransaction(state, Edits.RUN_TO_COMPLETION);
         for (DiscoveredMember member : members) {
             if (put(transaction, pool, member) instanceof Outcome.Rejected rejection) {
                 return new ApplyResult(state, rejection);
@@ -127,19 +126,5 @@ final class DiscoveryCommands {
             return edited;
         }
         return edited.revision() == before.revision() ? edited.withTimersRevision(timers) : edited.with(timers);
-    }
-
-    /** Returns the problems of the pools whose DNS source is the same in the next configuration. */
-    static IdMap<String> remainingProblems(ClusterState state, Model next) {
-        IdMap<String> problems = state.discoveryProblems();
-        for (int id : state.discoveryProblems().keySet()) {
-            if (!next.pools()
-                    .find(id)
-                    .flatMap(Pool::dns)
-                    .equals(state.model().pools().find(id).flatMap(Pool::dns))) {
-                problems = problems.without(id);
-            }
-        }
-        return problems;
     }
 }

@@ -12,10 +12,13 @@ import java.util.function.Function;
 
 /** Applies an edit or a batch of edits atomically. */
 final class Edits {
+    /** A checkpoint that never abandons the command. */
+    static final Runnable RUN_TO_COMPLETION = () -> {};
+
     private Edits() {}
 
     static ApplyResult apply(ClusterState state, Command.Edit edit) {
-        var transaction = new ConfigTransaction(state, StateMachine.RUN_TO_COMPLETION);
+        var transaction = new ConfigTransaction(state, RUN_TO_COMPLETION);
         transaction.setSubject(ObjectRef.of(edit));
         return switch (dispatch(transaction, edit)) {
             case Rejected rejection -> new ApplyResult(state, rejection);
@@ -24,7 +27,7 @@ final class Edits {
     }
 
     static ApplyResult apply(ClusterState state, Command.Batch batch) {
-        return apply(state, batch, StateMachine.RUN_TO_COMPLETION);
+        return apply(state, batch, RUN_TO_COMPLETION);
     }
 
     static ApplyResult apply(ClusterState state, Command.Batch batch, Runnable checkpoint) {

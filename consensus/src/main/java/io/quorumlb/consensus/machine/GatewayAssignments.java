@@ -5,8 +5,6 @@ import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /** Applies gateway failovers. The state records only gateways that are not with their preferred owner. */
 final class GatewayAssignments {
@@ -16,8 +14,9 @@ final class GatewayAssignments {
         // A segment that was deleted or changed after the plan must not hold up the failover of the others.
         Command.AssignGateways assign = ConcurrentWrites.tolerated(state)
                 ? new Command.AssignGateways(
-                        validMoves(proposed.before(), state.model().segments()),
-                        validMoves(proposed.moved(), state.model().segments()),
+                        RetainedState.validMoves(
+                                proposed.before(), state.model().segments()),
+                        RetainedState.validMoves(proposed.moved(), state.model().segments()),
                         proposed.reason())
                 : proposed;
         if (!assign.before().equals(state.movedGateways())) {
@@ -53,18 +52,5 @@ final class GatewayAssignments {
             }
         }
         return Optional.empty();
-    }
-
-    /** Returns the moves whose segment still exists and still includes both nodes. */
-    static SortedMap<GatewayId, NodeId> validMoves(
-            SortedMap<GatewayId, NodeId> moved, SortedMap<Integer, Segment> segments) {
-        SortedMap<GatewayId, NodeId> valid = new TreeMap<>(moved);
-        valid.entrySet().removeIf(move -> {
-            Segment segment = segments.get(move.getKey().segmentId());
-            return segment == null
-                    || !segment.preferredOwners().contains(move.getKey().home())
-                    || !segment.preferredOwners().contains(move.getValue());
-        });
-        return valid;
     }
 }

@@ -7,9 +7,6 @@ import java.util.Optional;
 
 /** The deterministic state machine: nodes that apply the same commands in the same order reach the same state. */
 public final class StateMachine {
-    /** A checkpoint that never abandons the command. */
-    static final Runnable RUN_TO_COMPLETION = () -> {};
-
     /** The field that a rejection names if its cause is a bug in this program. */
     public static final String INTERNAL_ERROR = "internal_error";
 
@@ -20,7 +17,7 @@ public final class StateMachine {
 
     /** Applies a command and returns the next state and the outcome. A rejected command leaves the state unchanged. */
     public static ApplyResult apply(ClusterState state, Command command) {
-        return apply(state, command, RUN_TO_COMPLETION);
+        return apply(state, command, Edits.RUN_TO_COMPLETION);
     }
 
     /**
@@ -59,7 +56,7 @@ public final class StateMachine {
         boolean seen = state.requests().lookup(write.origin().request()).isPresent();
         try {
             ApplyResult result =
-                    dispatch(seen ? state : state.withRequests(RequestCache.none()), write, RUN_TO_COMPLETION);
+                    dispatch(seen ? state : state.withRequests(RequestCache.none()), write, Edits.RUN_TO_COMPLETION);
             return result.outcome() instanceof Outcome.Rejected rejection ? Optional.of(rejection) : Optional.empty();
         } catch (RuntimeException _) {
             return Optional.empty();
