@@ -1,6 +1,6 @@
 import com.google.protobuf.TextFormat;
-import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.quorumlb.consensus.discovery;
 
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.DiscoveredMember;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.DiscoveredMember;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Discovery;
 import io.quorumlb.consensus.model.Discovery.State;

@@ -1,6 +1,6 @@
 package io.quorumlb.consensus.log;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 
 /** An event that the Raft log delivers to the node, in order. */
 public sealed interface LogEvent {

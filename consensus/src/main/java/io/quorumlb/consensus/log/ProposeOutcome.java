@@ -1,6 +1,6 @@
 package io.quorumlb.consensus.log;
 
-import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.NodeId;
 import java.util.Optional;
 

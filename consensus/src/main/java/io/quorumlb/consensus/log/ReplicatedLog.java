@@ -1,6 +1,6 @@
 package io.quorumlb.consensus.log;
 
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,16 @@
 package io.quorumlb.consensus.machine;
 
-import io.quorumlb.consensus.machine.Outcome.Cause;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.ObjectRef;
+import io.quorumlb.consensus.machine.command.Origin;
+import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.command.Outcome.Cause;
+import io.quorumlb.consensus.machine.command.Rejections;
+import io.quorumlb.consensus.machine.state.ApplyResult;
+import io.quorumlb.consensus.machine.state.ApplyResults;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.RequestCache;
+import io.quorumlb.consensus.machine.tenant.Confinement;
 import io.quorumlb.consensus.model.ObjectKind;
 import java.util.Optional;
 

@@ -1,4 +1,4 @@
-/** The replicated state and the state machine that applies commands to it. Pure. */
+/** The state machine: dispatches each command to its handler, and applies a client write at most once. Pure. */
 @NullMarked
 package io.quorumlb.consensus.machine;
 

@@ -3,7 +3,7 @@ package io.quorumlb.consensus.manifest;
 import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.field.ObjectField;
 import io.quorumlb.consensus.field.Patch;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 
 /**
  * The part of an object that an edit changes. Edits of different aspects do not conflict.

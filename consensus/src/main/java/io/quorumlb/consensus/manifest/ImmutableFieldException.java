@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.manifest;
 
-import io.quorumlb.consensus.machine.Outcome;
-import io.quorumlb.consensus.machine.Outcome.Cause;
+import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.command.Outcome.Cause;
 
 /** Aborts a diff because the manifest changes an immutable field. It never leaves this package. */
 final class ImmutableFieldException extends RuntimeException {

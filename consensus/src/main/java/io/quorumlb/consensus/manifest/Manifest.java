@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.manifest;
 
-import io.quorumlb.consensus.machine.Command.CreateListener;
-import io.quorumlb.consensus.machine.Command.CreateMember;
+import io.quorumlb.consensus.machine.command.Command.CreateListener;
+import io.quorumlb.consensus.machine.command.Command.CreateMember;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Listener;

@@ -1,9 +1,9 @@
 package io.quorumlb.consensus.manifest;
 
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Command.CreateListener;
-import io.quorumlb.consensus.machine.Command.CreateMember;
-import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Command.CreateListener;
+import io.quorumlb.consensus.machine.command.Command.CreateMember;
+import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.manifest.PlannedChange.Verb;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.LabelSelector;

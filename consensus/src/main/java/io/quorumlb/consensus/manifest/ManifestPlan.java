@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.manifest;
 
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Outcome;
 import java.util.List;
 
 /** The result of comparing a manifest with the configuration. */

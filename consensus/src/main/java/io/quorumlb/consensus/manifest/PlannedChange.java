@@ -1,6 +1,6 @@
 package io.quorumlb.consensus.manifest;
 
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.ObjectKind;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.quorumlb.consensus.manifest;
 
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import java.util.List;
 
 /** The plan for reverting one configuration revision. */

@@ -2,8 +2,8 @@ package io.quorumlb.consensus.manifest;
 
 import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.field.PoolFields;
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.manifest.PlannedChange.Verb;
 import io.quorumlb.consensus.manifest.UndoPlan.Conflict;
 import io.quorumlb.consensus.model.ConfigObject;

@@ -1,6 +1,6 @@
 package io.quorumlb.consensus.plan;
 
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.maglev.Movement;
 import java.util.Collections;

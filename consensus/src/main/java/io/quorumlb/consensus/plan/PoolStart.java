@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.plan;
 
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command.CommitGeneration;
+import io.quorumlb.consensus.machine.command.Command.CommitGeneration;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.PoolGeneration;

@@ -1,6 +1,6 @@
 package io.quorumlb.consensus.plan;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.Pool;

@@ -2,7 +2,7 @@ package io.quorumlb.consensus.raft;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorumlb.backup.BackupFile;
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;

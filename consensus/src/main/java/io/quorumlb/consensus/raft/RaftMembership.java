@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.raft;
 
 import io.quorumlb.consensus.log.RaftMembers;
-import io.quorumlb.consensus.machine.ClusterNodes;
+import io.quorumlb.consensus.machine.state.ClusterNodes;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;

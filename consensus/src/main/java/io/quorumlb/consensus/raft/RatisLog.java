@@ -6,7 +6,7 @@ import io.quorumlb.consensus.log.LogStats;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.log.RaftMembers;
 import io.quorumlb.consensus.log.ReplicatedLog;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.consensus.wire.EntryCodec;

@@ -2,9 +2,9 @@ package io.quorumlb.consensus.raft;
 
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.LogFault;
-import io.quorumlb.consensus.machine.ApplyResult;
-import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.state.ApplyResult;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.OutcomeCodec;
 import io.quorumlb.consensus.wire.UnreadableEntryException;

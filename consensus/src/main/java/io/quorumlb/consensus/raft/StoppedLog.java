@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.raft;
 
-import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.disk.DurableFiles;
 import java.io.File;

@@ -1,8 +1,8 @@
 package io.quorumlb.consensus.wire;
 
-import io.quorumlb.consensus.machine.AuditChange;
-import io.quorumlb.consensus.machine.AuditInfo;
-import io.quorumlb.consensus.machine.WriteRecord;
+import io.quorumlb.consensus.machine.command.AuditChange;
+import io.quorumlb.consensus.machine.command.AuditInfo;
+import io.quorumlb.consensus.machine.state.WriteRecord;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.NodeId;

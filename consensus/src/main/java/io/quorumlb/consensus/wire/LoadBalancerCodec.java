@@ -1,6 +1,6 @@
 package io.quorumlb.consensus.wire;
 
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.LoadBalancer.State;
 import io.quorumlb.consensus.model.Overflow;

@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.wire;
 
-import io.quorumlb.consensus.machine.ClusterNodes;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterNodes;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.Maintenance;

@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.wire;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.proto.v1.Done;
 import io.quorumlb.proto.v1.EntryOutcome;
 import io.quorumlb.proto.v1.Refused;

@@ -1,6 +1,6 @@
 package io.quorumlb.consensus.wire;
 
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.net.PrefixSet;
 import io.quorumlb.proto.v1.UpdatePrefixList;

@@ -1,7 +1,7 @@
 package io.quorumlb.consensus.wire;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.webhook.Webhook;
 import io.quorumlb.consensus.webhook.WebhookPatch;
 import io.quorumlb.consensus.webhook.WebhookQueue;

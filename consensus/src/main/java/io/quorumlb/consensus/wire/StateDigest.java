@@ -1,6 +1,6 @@
 package io.quorumlb.consensus.wire;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.maglev.Digest;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,8 +1,8 @@
 package io.quorumlb.consensus.wire;
 
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Command.CommitGeneration.Basis;
-import io.quorumlb.consensus.machine.Outcome.Cause;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Command.CommitGeneration.Basis;
+import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.Discovery;

@@ -3,8 +3,8 @@ package io.quorumlb.consensus.discovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.DiscoveredMember;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.DiscoveredMember;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Discovery;
 import io.quorumlb.consensus.model.FollowedPool;

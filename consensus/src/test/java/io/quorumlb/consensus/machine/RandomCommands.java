@@ -3,6 +3,10 @@ package io.quorumlb.consensus.machine;
 import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.field.PoolFields;
+import io.quorumlb.consensus.machine.command.AuditInfo;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Origin;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.ClusterNode;
@@ -78,7 +82,7 @@ public final class RandomCommands {
     }
 
     /** Returns the state of the first seed that ends with a member, for tests that need one. */
-    static ClusterState populatedState() {
+    public static ClusterState populatedState() {
         return LongStream.range(3, 100)
                 .mapToObj(seed -> state(seed, 400))
                 .filter(state -> state.model().members().values().stream().anyMatch(member -> !member.retired()))

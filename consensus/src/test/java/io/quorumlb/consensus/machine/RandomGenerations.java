@@ -1,6 +1,8 @@
 package io.quorumlb.consensus.machine;
 
-import io.quorumlb.consensus.machine.Command.CommitGeneration.Basis;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Command.CommitGeneration.Basis;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Evidence;

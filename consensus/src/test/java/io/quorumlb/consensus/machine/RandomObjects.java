@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.machine;
 
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.DnsSource;

@@ -1,13 +1,13 @@
 package io.quorumlb.consensus.plan;
 
-import io.quorumlb.consensus.machine.ApplyResult;
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.ClusterState.LastIds;
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Origin;
-import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Origin;
+import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.state.ApplyResult;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState.LastIds;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;

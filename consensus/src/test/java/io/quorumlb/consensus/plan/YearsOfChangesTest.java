@@ -3,8 +3,8 @@ package io.quorumlb.consensus.plan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.ObjectIds;
+import io.quorumlb.consensus.machine.edit.ObjectIds;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import java.time.Duration;
 import java.util.TreeSet;

@@ -3,8 +3,8 @@ package io.quorumlb.consensus.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.wire.EntryCodec;
 import java.nio.file.Path;
 import java.util.ArrayList;

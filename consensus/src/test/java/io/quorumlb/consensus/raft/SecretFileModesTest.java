@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.backup.BackupFile;
 import io.quorumlb.backup.BackupHeader;
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import java.io.IOException;
 import java.nio.file.Files;

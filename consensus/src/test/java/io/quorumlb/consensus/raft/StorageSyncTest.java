@@ -2,7 +2,7 @@ package io.quorumlb.consensus.raft;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;

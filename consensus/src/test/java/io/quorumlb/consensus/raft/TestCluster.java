@@ -2,9 +2,9 @@ package io.quorumlb.consensus.raft;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Origin;
-import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Origin;
+import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RequestId;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Command.CommitGeneration.Basis;
 import io.quorumlb.consensus.machine.RandomCommands;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Command.CommitGeneration.Basis;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.proto.v1.ClusterSnapshot;

@@ -2,7 +2,7 @@ package io.quorumlb.contracts;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.LogEvent;
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.consensus.machine.ApplyResult;
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Origin;
-import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Origin;
+import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.state.ApplyResult;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.pool.PoolGeneration;

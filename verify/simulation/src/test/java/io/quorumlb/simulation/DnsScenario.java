@@ -2,7 +2,7 @@ package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.discovery.DnsTarget;
 import io.quorumlb.consensus.field.PoolFields;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.DnsSource;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;

@@ -1,7 +1,7 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Command.Service;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Command.Service;
 import io.quorumlb.node.core.query.RemainingNodes;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.log.LogEvent;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.StateDigest;
 import io.quorumlb.net.IpAddress;

@@ -1,7 +1,7 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.log.ReplicatedLog;
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.NodeCore;

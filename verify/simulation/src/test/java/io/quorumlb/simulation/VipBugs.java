@@ -1,9 +1,9 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.log.Leadership;
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.node.core.state.NodeEffect;

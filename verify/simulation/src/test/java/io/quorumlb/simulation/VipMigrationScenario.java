@@ -1,6 +1,6 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Ipv4Address;

@@ -3,7 +3,7 @@ package io.quorumlb.simulation;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.FieldMask;
 import com.google.protobuf.Message;
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.AddNodeRequest;

@@ -2,8 +2,8 @@ package io.quorumlb.node.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.pool.PoolGeneration;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.core;
 
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.report.state.InstallState;

@@ -3,7 +3,7 @@ package io.quorumlb.node.dev;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.log.ReplicatedLog;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.simulated.log.EventQueue;
 import io.quorumlb.simulated.log.LogSettings;

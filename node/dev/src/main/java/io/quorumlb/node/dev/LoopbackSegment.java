@@ -1,9 +1,9 @@
 package io.quorumlb.node.dev;
 
-import io.quorumlb.consensus.machine.ApplyResult;
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ApplyResult;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;

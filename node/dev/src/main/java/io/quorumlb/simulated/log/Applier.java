@@ -1,8 +1,8 @@
 package io.quorumlb.simulated.log;
 
-import io.quorumlb.consensus.machine.ApplyResult;
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ApplyResult;
+import io.quorumlb.consensus.machine.state.ClusterState;
 
 /** Applies a committed command to the state. Production uses {@code StateMachine::apply}. */
 @FunctionalInterface

@@ -1,9 +1,9 @@
 package io.quorumlb.simulated.log;
 
 import io.quorumlb.consensus.log.LogEvent;
-import io.quorumlb.consensus.machine.ApplyResult;
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.state.ApplyResult;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.simulated.log.LogMessage.Entry;
 import io.quorumlb.simulated.log.LogMessage.Snapshot;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.quorumlb.simulated.log;
 
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

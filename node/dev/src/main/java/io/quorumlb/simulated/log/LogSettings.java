@@ -1,7 +1,7 @@
 package io.quorumlb.simulated.log;
 
-import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.command.Command;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.function.IntUnaryOperator;

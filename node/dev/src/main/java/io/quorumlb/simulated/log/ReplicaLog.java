@@ -2,7 +2,7 @@ package io.quorumlb.simulated.log;
 
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.log.ReplicatedLog;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import java.time.Duration;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.consensus.machine.AuditInfo;
+import io.quorumlb.consensus.machine.command.AuditInfo;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.NodeId;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.access;
 
 import io.grpc.Context;
-import io.quorumlb.consensus.machine.AuditInfo;
+import io.quorumlb.consensus.machine.command.AuditInfo;
 import java.util.Optional;
 
 /** Gives a handler the author of the call that the current thread is serving. */

@@ -1,6 +1,6 @@
 package io.quorumlb.node.access;
 
-import io.quorumlb.consensus.machine.AuditInfo;
+import io.quorumlb.consensus.machine.command.AuditInfo;
 import io.quorumlb.consensus.model.Role;
 import java.util.EnumMap;
 import java.util.Map;

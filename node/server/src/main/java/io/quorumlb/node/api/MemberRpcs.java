@@ -1,6 +1,6 @@
 package io.quorumlb.node.api;
 
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.node.api.config.ConfigPlanner;
 import io.quorumlb.node.api.pool.ExplainHandler;
 import io.quorumlb.node.api.pool.Listings;

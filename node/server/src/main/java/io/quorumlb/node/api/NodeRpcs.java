@@ -1,8 +1,8 @@
 package io.quorumlb.node.api;
 
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.consensus.machine.AuditChange;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.AuditChange;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.access.JoinOffers;
 import io.quorumlb.node.api.cluster.LeadershipTransferHandler;

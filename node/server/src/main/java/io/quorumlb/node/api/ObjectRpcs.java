@@ -1,7 +1,7 @@
 package io.quorumlb.node.api;
 
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.node.api.call.ProbeSecrets;
 import io.quorumlb.node.api.config.ConfigPlanner;

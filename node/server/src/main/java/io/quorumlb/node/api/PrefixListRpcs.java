@@ -1,6 +1,6 @@
 package io.quorumlb.node.api;
 
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.node.api.pool.Listings;
 import io.quorumlb.node.api.request.Commands;

@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.node.access.RolePermits;
 import io.quorumlb.node.api.call.LinearizableReadHandler;
 import io.quorumlb.node.api.call.MethodRegistry;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.api;
 
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.ObjectName;
 import io.quorumlb.consensus.webhook.DeliveryCounters;
 import io.quorumlb.consensus.webhook.Webhook;

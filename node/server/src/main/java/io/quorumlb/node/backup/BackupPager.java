@@ -1,7 +1,7 @@
 package io.quorumlb.node.backup;
 
 import com.google.protobuf.ByteString;
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.consensus.wire.SnapshotSecrets;
 import io.quorumlb.consensus.wire.StateDigest;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.cli;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 
 /** Summarises a cluster state so that an operator can recognise it. */
 final class StateSummary {

@@ -1,6 +1,6 @@
 package io.quorumlb.node.peer;
 
-import io.quorumlb.consensus.machine.ClusterNodes;
+import io.quorumlb.consensus.machine.state.ClusterNodes;
 import io.quorumlb.consensus.model.PeerRejectionReason;
 import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.node.core.time.MonotonicTime;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.peer;
 
 import io.quorumlb.consensus.log.ProposeOutcome;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

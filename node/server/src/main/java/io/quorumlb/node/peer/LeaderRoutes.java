@@ -3,7 +3,7 @@ package io.quorumlb.node.peer;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.log.ReplicatedLog;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,7 +2,7 @@ package io.quorumlb.node.peer;
 
 import io.grpc.ChannelCredentials;
 import io.quorumlb.consensus.log.ProposeOutcome;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.state.NodeSettings;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.peer;
 
 import io.quorumlb.consensus.log.ProposeOutcome;
-import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.wire.OutcomeCodec;
 import io.quorumlb.proto.v1.ProposeResponse;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.LogFault;
 import io.quorumlb.consensus.log.ReplicatedLog;
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.consensus.raft.ClusterBootstrap;
 import io.quorumlb.consensus.raft.RaftSettings;

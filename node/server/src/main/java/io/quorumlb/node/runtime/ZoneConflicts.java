@@ -1,6 +1,6 @@
 package io.quorumlb.node.runtime;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.install.OvsBridge;

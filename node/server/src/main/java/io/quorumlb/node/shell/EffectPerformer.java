@@ -1,7 +1,7 @@
 package io.quorumlb.node.shell;
 
 import io.quorumlb.consensus.log.ReplicatedLog;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.StateDigest;
 import io.quorumlb.net.IpAddress;

@@ -1,9 +1,9 @@
 package io.quorumlb.node.state;
 
-import io.quorumlb.consensus.machine.ClusterChange;
-import io.quorumlb.consensus.machine.ClusterChanges;
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.WriteRecord;
+import io.quorumlb.consensus.machine.state.ClusterChange;
+import io.quorumlb.consensus.machine.state.ClusterChanges;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.WriteRecord;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.wire;
 
-import io.quorumlb.consensus.machine.ClusterState;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.plan.Plan;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.wire;
 
-import io.quorumlb.consensus.machine.PoolEdits;
+import io.quorumlb.consensus.machine.edit.PoolEdits;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Message;
 import io.grpc.Status.Code;
 import io.quorumlb.consensus.log.ProposeOutcome;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.revision.Timers;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.proto.v1.ChangeMembersResponse;

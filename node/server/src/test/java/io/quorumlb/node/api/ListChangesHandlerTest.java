@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Command.Service;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Command.Service;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.node.api.event.ListChangesHandler;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.proto.v1.CommittedChange;

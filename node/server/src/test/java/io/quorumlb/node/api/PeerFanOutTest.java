@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.log.Leadership;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.proto.v1.DiagnoseRequest;
 import io.quorumlb.proto.v1.DiagnoseResponse;

@@ -20,6 +20,19 @@ final class PackageTable {
     private static final String PROTOBUF = "com.google.protobuf";
     private static final String SLF4J = "org.slf4j";
 
+    /** The packages outside consensus.machine that the state machine may use. */
+    private static final String[] OUTSIDE_MACHINE = {
+        "consensus.field",
+        "consensus.model",
+        "consensus.monitor",
+        "consensus.ownership",
+        "consensus.pool",
+        "consensus.revision",
+        "consensus.webhook",
+        "maglev",
+        "net"
+    };
+
     /** The packages outside node.core that the core may use. */
     private static final String[] OUTSIDE_CORE = {
         "consensus.discovery",
@@ -100,17 +113,14 @@ final class PackageTable {
         pure("consensus.webhook", "consensus.model", "consensus.monitor", "net").with("java.util.regex");
         pure("consensus.ownership", "consensus.model", "net");
         pure("consensus.revision", "consensus.model", "consensus.pool", "maglev", "net");
-        pure(
-                "consensus.machine",
-                "consensus.webhook",
-                "consensus.ownership",
-                "consensus.field",
-                "consensus.monitor",
-                "consensus.model",
-                "consensus.pool",
-                "consensus.revision",
-                "maglev",
-                "net");
+        machine("command");
+        machine("state", "command");
+        machine("edit", "command", "state");
+        machine("generation", "command", "state");
+        machine("node", "command", "state", "edit");
+        machine("tenant", "command", "state", "edit");
+        machine("webhook", "command", "state");
+        pure("consensus.machine", with(new String[] {"consensus.machine"}, OUTSIDE_MACHINE));
         pure(
                 "consensus.plan",
                 "consensus.monitor",
@@ -472,6 +482,13 @@ final class PackageTable {
         var row = new Row(true, false, new TreeSet<>(List.of(uses)), new ArrayList<>());
         ROWS.put(name, row);
         return row;
+    }
+
+    /** Adds a subpackage of the state machine that may use the named other subpackages. */
+    private static void machine(String name, String... uses) {
+        String[] packages =
+                Arrays.stream(uses).map(used -> "consensus.machine." + used).toArray(String[]::new);
+        var _ = pure("consensus.machine." + name, with(packages, OUTSIDE_MACHINE));
     }
 
     /** Adds a package of lbctl. The names are relative to lbctl. */

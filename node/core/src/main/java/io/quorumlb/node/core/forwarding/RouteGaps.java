@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.forwarding.state.RouteExports;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.gateway;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.gateway.state.GatewayArpState;

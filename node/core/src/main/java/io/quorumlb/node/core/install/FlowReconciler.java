@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.install;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.node.core.forwarding.SwitchIntents;
 import io.quorumlb.node.core.install.state.RevisionState;
 import io.quorumlb.node.core.install.state.SwitchComparison;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.core.install;
 
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.HandoverGroup;
+import io.quorumlb.consensus.machine.generation.HandoverGroup;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.node.core.forwarding.SwitchIntents;

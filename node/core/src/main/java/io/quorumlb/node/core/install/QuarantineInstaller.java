@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.install;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.install.state.Quarantine;
 import io.quorumlb.node.core.report.state.Defect;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.install;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.forwarding.TrackedTraffic;
 import io.quorumlb.node.core.install.state.TableGap;

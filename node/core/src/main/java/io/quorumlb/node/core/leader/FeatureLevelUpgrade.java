@@ -1,7 +1,7 @@
 package io.quorumlb.node.core.leader;
 
 import io.quorumlb.consensus.log.Leadership;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;

@@ -2,9 +2,9 @@ package io.quorumlb.node.core.leader;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.ConcurrentWrites;
-import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.state.ConcurrentWrites;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.EvidenceCollector;

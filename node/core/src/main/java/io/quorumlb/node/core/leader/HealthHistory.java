@@ -1,7 +1,7 @@
 package io.quorumlb.node.core.leader;
 
 import io.quorumlb.consensus.log.Leadership;
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.IdMap;

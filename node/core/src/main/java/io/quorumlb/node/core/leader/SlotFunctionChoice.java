@@ -1,8 +1,8 @@
 package io.quorumlb.node.core.leader;
 
 import io.quorumlb.consensus.log.Leadership;
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.node.core.install.HashFingerprint;
 import io.quorumlb.node.core.state.NodeEffect;

@@ -1,9 +1,9 @@
 package io.quorumlb.node.core.leader;
 
 import io.quorumlb.consensus.log.Leadership;
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.HandoverGroup;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.generation.HandoverGroup;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.network;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.GossipState;

@@ -1,9 +1,9 @@
 package io.quorumlb.node.core.query;
 
-import io.quorumlb.consensus.machine.ApplyResult;
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Outcome;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;

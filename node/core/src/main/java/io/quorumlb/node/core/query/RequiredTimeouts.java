@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.query;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.SharedMemberPorts;
 import io.quorumlb.net.Protocol;

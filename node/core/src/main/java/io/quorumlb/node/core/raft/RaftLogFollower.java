@@ -2,8 +2,8 @@ package io.quorumlb.node.core.raft;
 
 import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.log.Leadership;
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.ObjectIds;
+import io.quorumlb.consensus.machine.edit.ObjectIds;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;

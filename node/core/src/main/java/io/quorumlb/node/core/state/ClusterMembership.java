@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.state;
 
-import io.quorumlb.consensus.machine.ClusterNodes;
+import io.quorumlb.consensus.machine.state.ClusterNodes;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.net.IpAddress;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.state;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import java.time.Duration;
 import java.util.SortedSet;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.core.state;
 
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.DnsSource;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.webhook.DeliveryResult;

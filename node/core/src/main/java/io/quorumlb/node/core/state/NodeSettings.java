@@ -1,7 +1,7 @@
 package io.quorumlb.node.core.state;
 
-import io.quorumlb.consensus.machine.ClusterNodes;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterNodes;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;

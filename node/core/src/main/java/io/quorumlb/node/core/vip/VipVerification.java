@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.vip;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.gateway.VipClaims;

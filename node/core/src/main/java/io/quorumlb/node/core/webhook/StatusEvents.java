@@ -1,7 +1,7 @@
 package io.quorumlb.node.core.webhook;
 
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Pool;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.core.webhook;
 
 import io.quorumlb.consensus.log.Leadership;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.webhook.DeliveryCounters;
 import io.quorumlb.consensus.webhook.WebhookCommand;
 import io.quorumlb.consensus.webhook.WebhookQueue;

@@ -2,9 +2,9 @@ package io.quorumlb.node.core.forwarding;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.core.gossip;
 
-import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;

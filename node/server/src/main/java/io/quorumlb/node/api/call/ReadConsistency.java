@@ -3,7 +3,7 @@ package io.quorumlb.node.api.call;
 import io.grpc.Context;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ReplicatedLog;
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.core.state.NodeState;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.api.call;
 
 import io.grpc.Context;
-import io.quorumlb.consensus.machine.AuditInfo;
+import io.quorumlb.consensus.machine.command.AuditInfo;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.node.access.CallContext;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.api.cluster;
 
-import io.quorumlb.consensus.machine.ClusterNodes;
+import io.quorumlb.consensus.machine.state.ClusterNodes;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.NodesCodec;
 import io.quorumlb.node.core.report.ClusterView;

@@ -2,7 +2,7 @@ package io.quorumlb.node.api.cluster;
 
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.log.ReplicatedLog;
-import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.core.state.NodeState;

@@ -1,11 +1,11 @@
 package io.quorumlb.node.api.cluster;
 
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Command.Service;
-import io.quorumlb.consensus.machine.Origin;
-import io.quorumlb.consensus.machine.Outcome;
-import io.quorumlb.consensus.machine.Outcome.Cause;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Command.Service;
+import io.quorumlb.consensus.machine.command.Origin;
+import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.command.Outcome.Cause;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.api.cluster;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;

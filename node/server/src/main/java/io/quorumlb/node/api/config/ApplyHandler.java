@@ -1,8 +1,8 @@
 package io.quorumlb.node.api.config;
 
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.consensus.machine.Outcome;
-import io.quorumlb.consensus.machine.Outcome.Cause;
+import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.manifest.Manifest;
 import io.quorumlb.consensus.manifest.ManifestDiff;
 import io.quorumlb.consensus.manifest.ManifestDiff.Absent;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.api.config;
 
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.node.api.config.MemberSelection.Selected;

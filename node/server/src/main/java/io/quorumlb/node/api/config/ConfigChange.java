@@ -1,8 +1,8 @@
 package io.quorumlb.node.api.config;
 
 import com.google.protobuf.Message;
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.node.api.pool.PoolChanges;
 import io.quorumlb.node.api.write.ForwardingWarnings;
 import io.quorumlb.node.api.write.Warnings;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.api.config;
 
-import io.quorumlb.consensus.machine.Origin;
+import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.write.WritePlan;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.api.config;
 
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;

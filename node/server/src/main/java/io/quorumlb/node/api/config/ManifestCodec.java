@@ -1,8 +1,8 @@
 package io.quorumlb.node.api.config;
 
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command.CreateListener;
-import io.quorumlb.consensus.machine.Command.CreateMember;
+import io.quorumlb.consensus.machine.command.Command.CreateListener;
+import io.quorumlb.consensus.machine.command.Command.CreateMember;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.manifest.Manifest;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Listener;

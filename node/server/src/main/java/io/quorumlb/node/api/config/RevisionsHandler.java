@@ -1,9 +1,9 @@
 package io.quorumlb.node.api.config;
 
 import io.grpc.Status;
-import io.quorumlb.consensus.machine.AuditInfo;
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.WriteRecord;
+import io.quorumlb.consensus.machine.command.AuditInfo;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.WriteRecord;
 import io.quorumlb.consensus.revision.Configuration;
 import io.quorumlb.consensus.revision.Revision;
 import io.quorumlb.consensus.wire.AuditCodec;

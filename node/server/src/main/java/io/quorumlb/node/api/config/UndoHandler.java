@@ -2,10 +2,10 @@ package io.quorumlb.node.api.config;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Outcome;
-import io.quorumlb.consensus.machine.Outcome.Cause;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.command.Outcome.Cause;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.manifest.UndoPlan;
 import io.quorumlb.consensus.manifest.UndoPlan.Conflict;
 import io.quorumlb.consensus.manifest.UndoPlanner;

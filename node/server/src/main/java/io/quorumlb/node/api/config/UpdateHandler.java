@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.field.PoolFields;
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;

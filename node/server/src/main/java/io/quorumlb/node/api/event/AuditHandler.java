@@ -1,8 +1,8 @@
 package io.quorumlb.node.api.event;
 
 import io.grpc.Status;
-import io.quorumlb.consensus.machine.AuditChange;
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.command.AuditChange;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.AuditCodec;
 import io.quorumlb.node.api.error.ApiErrors;

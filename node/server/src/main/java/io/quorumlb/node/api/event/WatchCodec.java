@@ -1,7 +1,7 @@
 package io.quorumlb.node.api.event;
 
-import io.quorumlb.consensus.machine.ClusterChange;
-import io.quorumlb.consensus.machine.Command.Service;
+import io.quorumlb.consensus.machine.command.Command.Service;
+import io.quorumlb.consensus.machine.state.ClusterChange;
 import io.quorumlb.consensus.wire.LoadBalancerCodec;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.consensus.wire.NodesCodec;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.api.pool;
 
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Compaction;
+import io.quorumlb.consensus.machine.edit.Compaction;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.api.pool;
 
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.api.pool;
 
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.HandoverGroup;
+import io.quorumlb.consensus.machine.generation.HandoverGroup;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.PoolHandover;

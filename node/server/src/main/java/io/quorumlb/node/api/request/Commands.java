@@ -1,7 +1,7 @@
 package io.quorumlb.node.api.request;
 
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Origin;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.Listener;

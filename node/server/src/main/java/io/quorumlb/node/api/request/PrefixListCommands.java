@@ -1,6 +1,6 @@
 package io.quorumlb.node.api.request;
 
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.wire.PrefixListCodec;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.proto.v1.CreatePrefixListRequest;

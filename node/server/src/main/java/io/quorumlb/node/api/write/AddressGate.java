@@ -1,7 +1,7 @@
 package io.quorumlb.node.api.write;
 
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Origin;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.api.write;
 
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Outcome;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.wire.EntryCodec;
 import java.util.Optional;
 

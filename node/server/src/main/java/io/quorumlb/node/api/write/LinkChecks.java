@@ -1,8 +1,8 @@
 package io.quorumlb.node.api.write;
 
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.consensus.machine.Command;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.core.query.LinkCheck;

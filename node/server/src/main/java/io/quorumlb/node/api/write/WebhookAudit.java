@@ -1,6 +1,6 @@
 package io.quorumlb.node.api.write;
 
-import io.quorumlb.consensus.machine.AuditChange;
+import io.quorumlb.consensus.machine.command.AuditChange;
 import io.quorumlb.consensus.webhook.Webhook;
 import io.quorumlb.consensus.webhook.WebhookCommand;
 import io.quorumlb.consensus.webhook.WebhookQueue;

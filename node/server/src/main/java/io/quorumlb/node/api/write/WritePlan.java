@@ -1,8 +1,8 @@
 package io.quorumlb.node.api.write;
 
 import com.google.protobuf.Message;
-import io.quorumlb.consensus.machine.Command;
-import io.quorumlb.consensus.machine.Origin;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.model.ConfigObject;
 import java.util.Optional;
 import java.util.OptionalLong;

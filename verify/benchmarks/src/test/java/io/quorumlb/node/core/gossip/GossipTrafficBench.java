@@ -1,9 +1,9 @@
 package io.quorumlb.node.core.gossip;
 
-import io.quorumlb.consensus.machine.ClusterNodes;
-import io.quorumlb.consensus.machine.ClusterState;
-import io.quorumlb.consensus.machine.RequestCache;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.state.ClusterNodes;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.RequestCache;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.IpPrefix;

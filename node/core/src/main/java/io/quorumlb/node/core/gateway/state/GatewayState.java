@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.gateway.state;
 
-import io.quorumlb.consensus.machine.Command;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.memo.CheckTimer;

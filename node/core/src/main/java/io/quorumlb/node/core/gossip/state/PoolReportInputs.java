@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.gossip.state;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.node.core.install.state.SwitchState;
 import java.util.List;
 

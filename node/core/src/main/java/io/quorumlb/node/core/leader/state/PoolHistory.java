@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.leader.state;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.plan.Hold;
 import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.plan.PoolView;

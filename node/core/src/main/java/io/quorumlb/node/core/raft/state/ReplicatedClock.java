@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.raft.state;
 
-import io.quorumlb.consensus.machine.ClusterState;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.node.core.time.MonotonicTime;
 
 /**

@@ -1,0 +1,76 @@
+package io.quorumlb.consensus.machine.command;
+
+import io.quorumlb.consensus.machine.command.Outcome.Rejected;
+import io.quorumlb.consensus.model.ObjectKind;
+
+/**
+ * A reference to the object that an edit targets.
+ *
+ * @param name the object's name; for a member, qualified by its pool: {@code web/be1}
+ */
+public record ObjectRef(ObjectKind kind, String name) {
+    public static ObjectRef of(Command.Edit edit) {
+        return switch (edit) {
+            case Command.CreateSegment(var segment) -> segment(segment.name());
+            case Command.SetSegmentGateways(var segment) -> segment(segment.name());
+            case Command.DeleteSegment(String name) -> segment(name);
+            case Command.CreatePool(var pool) -> pool(pool.name());
+            case Command.UpdatePool(String name, var _) -> pool(name);
+            case Command.PreparePoolUpgrade(String name, var _, int _) -> pool(name);
+            case Command.CancelPoolUpgrade(String name) -> pool(name);
+            case Command.DeletePool(String name) -> pool(name);
+            case Command.CreateMember(String pool, String _, var member) -> member(pool, member.name());
+            case Command.UpdateMember(String pool, String member, var _) -> member(pool, member);
+            case Command.DeleteMember(String pool, String member) -> member(pool, member);
+            case Command.CreateListener(String _, var listener) -> listener(listener.name());
+            case Command.SetListener(String _, var listener) -> listener(listener.name());
+            case Command.SetWhenEmpty(String name, var _) -> listener(name);
+            case Command.DeleteListener(String name) -> listener(name);
+            case Command.CreateLoadBalancer(var loadBalancer) -> loadBalancer(loadBalancer.name());
+            case Command.SetLoadBalancer(String name, var _, var _, var _) -> loadBalancer(name);
+            case Command.DeleteLoadBalancer(String name) -> loadBalancer(name);
+            case Command.CreatePrefixList(var list) -> new ObjectRef(ObjectKind.PREFIX_LIST, list.name());
+            case Command.UpdatePrefixList update -> new ObjectRef(ObjectKind.PREFIX_LIST, update.name());
+            case Command.DeletePrefixList(String name) -> new ObjectRef(ObjectKind.PREFIX_LIST, name);
+            case Command.SetLabels(var kind, String name, var _) -> new ObjectRef(kind, name);
+        };
+    }
+
+    private static ObjectRef segment(String name) {
+        return new ObjectRef(ObjectKind.SEGMENT, name);
+    }
+
+    private static ObjectRef pool(String name) {
+        return new ObjectRef(ObjectKind.POOL, name);
+    }
+
+    private static ObjectRef member(String pool, String name) {
+        return new ObjectRef(ObjectKind.MEMBER, pool + "/" + name);
+    }
+
+    private static ObjectRef listener(String name) {
+        return new ObjectRef(ObjectKind.LISTENER, name);
+    }
+
+    private static ObjectRef loadBalancer(String name) {
+        return new ObjectRef(ObjectKind.LOAD_BALANCER, name);
+    }
+
+    /** Returns a member's pool name. */
+    public String pool() {
+        return name.substring(0, Math.max(0, name.indexOf('/')));
+    }
+
+    /** Returns the rejection with this object in its field path and message: {@code members[web/be1].address}. */
+    public Rejected qualify(Rejected rejection) {
+        String field = rejection.field().substring(rejection.field().indexOf('.') + 1);
+        return new Rejected(
+                rejection.cause(), "%s.%s".formatted(this, field), "%s: %s".formatted(this, rejection.message()));
+    }
+
+    /** Returns the reference as a path, for example {@code members[web/be1]}. */
+    @Override
+    public String toString() {
+        return "%s[%s]".formatted(kind.plural(), name);
+    }
+}

@@ -1,0 +1,167 @@
+package io.quorumlb.consensus.machine.generation;
+
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.pool.Handovers;
+import io.quorumlb.consensus.pool.ListenerWay;
+import io.quorumlb.consensus.pool.ListenerWayChange;
+import io.quorumlb.consensus.pool.ListenerWayChange.Held;
+import io.quorumlb.maglev.HashFields;
+import io.quorumlb.maglev.SlotFunction;
+import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.Protocol;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Begins, extends and drops the handover of a listener when its way to the slots changes. */
+final class ListenerHandovers {
+    private ListenerHandovers() {}
+
+    /** Returns the way that a listener's packets take in a state. */
+    static ListenerWay way(ClusterState state, Listener listener) {
+        int serving = state.servingPool(listener);
+        HashFields hash = state.model().hashOf(listener);
+        boolean followsFunction = state.slotFunction() != SlotFunction.DP_HASH
+                || (accepts(listener, Protocol.TCP) && hash == HashFields.FIVE_TUPLE);
+        return new ListenerWay(
+                state.generation(serving).isPresent() ? serving : listener.poolId(),
+                listener.whenEmpty() instanceof EmptyPolicy.FailOpen && state.empty(listener.poolId()),
+                hash,
+                followsFunction ? state.slotFunction() : SlotFunction.MULTIPATH);
+    }
+
+    /**
+     * Returns the handovers with that of one listener brought up to date.
+     *
+     * @param millis the time of the change, in milliseconds since 1970
+     */
+    static Handovers update(ClusterState before, ClusterState after, Handovers handovers, int id, long millis) {
+        Listener old = before.model().listeners().get(id);
+        Listener listener = after.model().listeners().get(id);
+        Handovers without = handovers.withListeners(handovers.listeners().without(id));
+        if (old == null || listener == null || !old.vip().equals(listener.vip())) {
+            return without;
+        }
+        ListenerWay from = way(before, old);
+        ListenerWay to = way(after, listener);
+        Forwarding mode = after.model().forwardingOf(to.pool());
+        if ((before.model().forwardingOf(from.pool()) != mode && !spansModes(before, after, from.pool(), mode))
+                || overflowsUntracked(before, old, from)
+                || overflowsUntracked(after, listener, to)
+                || !after.usesConnectionTable(to.pool())) {
+            return without;
+        }
+        Predicate<Integer> usable = pool -> after.model().pools().containsKey(pool)
+                && (after.model().forwardingOf(pool) == mode || spansModes(before, after, pool, mode))
+                && before.usesConnectionTable(pool);
+        // Source NAT tracks every connection, so it only needs the flows of the former pool.
+        boolean changed = mode == Forwarding.SOURCE_NAT
+                ? from.pool() != to.pool()
+                : !from.equals(to) || (rejects(after, listener) && !rejects(before, old));
+        ListenerWayChange change = handovers.listeners().get(id);
+        boolean prepared = change != null && change.pools().contains(to.pool());
+        if (change == null) {
+            if (!changed
+                    || !usable.test(from.pool())
+                    || after.membersWithConnections(from.pool()).isEmpty()
+                    || followsSlots(before, after, listener, from, to)) {
+                return handovers;
+            }
+            boolean learns = accepts(listener, Protocol.UDP) && mode != Forwarding.SOURCE_NAT;
+            change = new ListenerWayChange(
+                    from, new TreeSet<>(List.of(from.pool())), learns ? handovers.revision() + 1 : 0, Optional.empty());
+        }
+        Handovers next = changed ? handovers.changed(to.pool(), millis) : handovers;
+        Optional<Held> held = change.held();
+        if (changed && !prepared) {
+            held = held.map(known -> new Held(known.pool(), known.hash(), known.function(), next.revision()))
+                    .or(() -> Optional.of(new Held(from.pool(), from.hash(), from.function(), next.revision()))
+                            .filter(_ -> !before.empty(from.pool())));
+        }
+        // Clients never wait for a pool without members, and the former pool may not serve other ports.
+        held = held.filter(
+                way -> (way.pool() != to.pool() || way.hash() != to.hash() || way.function() != to.function())
+                        && after.generation(way.pool()).isPresent()
+                        && !after.empty(way.pool())
+                        && old.traffic().equals(listener.traffic()));
+        return next.withListeners(next.listeners().with(id, retain(change.withHeld(held), usable, to)));
+    }
+
+    /**
+     * Returns the handovers with the listeners that a planned generation would move, by emptying or refilling its pool;
+     * unchanged if these are tracked already.
+     *
+     * @param trial the state after that generation
+     */
+    static Handovers inAdvance(ClusterState state, ClusterState trial, Handovers handovers, int poolId, long millis) {
+        Handovers next = handovers;
+        for (int id : state.empty(poolId) == trial.empty(poolId) ? List.<Integer>of() : state.listenerOrder(poolId)) {
+            Optional<ListenerWayChange> known = next.listeners().find(id);
+            Handovers moved = update(state, trial, next, id, millis);
+            ListenerWayChange planned = moved.listeners().get(id);
+            if (planned != null
+                    && known.filter(it -> it.pools().containsAll(planned.pools()))
+                            .isEmpty()) {
+                next = moved.withListeners(
+                                moved.listeners().with(id, planned.withHeld(known.flatMap(ListenerWayChange::held))))
+                        .changed(poolId, millis);
+            }
+        }
+        return next;
+    }
+
+    /**
+     * Returns the handover without the pools whose connections are cut.
+     *
+     * @param present the listener's way, which replaces a previous way through such a pool
+     */
+    static ListenerWayChange retain(ListenerWayChange change, Predicate<Integer> keeps, ListenerWay present) {
+        SortedSet<Integer> pools = new TreeSet<>(change.pools());
+        pools.removeIf(keeps.negate());
+        pools.add(present.pool());
+        return new ListenerWayChange(
+                pools.contains(change.previous().pool()) ? change.previous() : present,
+                pools,
+                change.learningRevision(),
+                change.held().filter(held -> pools.contains(held.pool())));
+    }
+
+    /**
+     * Returns true if only the fail-open state changes and tracking would do harm: it would keep all UDP flows on the
+     * first member that passes its check, and the first checks of a new pool are not a change.
+     */
+    private static boolean followsSlots(
+            ClusterState before, ClusterState after, Listener listener, ListenerWay from, ListenerWay to) {
+        boolean neverServed =
+                Stream.of(before, after).anyMatch(state -> state.emptySince().getOrDefault(from.pool(), 0L) == 1);
+        return from.failOpen() != to.failOpen()
+                && new ListenerWay(from.pool(), to.failOpen(), from.hash(), from.function()).equals(to)
+                && (neverServed || !accepts(listener, Protocol.TCP));
+    }
+
+    /** Returns true if a pool keeps its mode, and its connections can continue beside those of another mode. */
+    private static boolean spansModes(ClusterState before, ClusterState after, int pool, Forwarding other) {
+        Forwarding mode = before.model().forwardingOf(pool);
+        return mode == after.model().forwardingOf(pool) && mode.handsOverTo(other);
+    }
+
+    /** Source NAT knows all of its own connections, so those of a tunnel fallback need no handover. */
+    private static boolean overflowsUntracked(ClusterState state, Listener listener, ListenerWay way) {
+        return state.model().forwardingOf(listener.poolId()) == Forwarding.SOURCE_NAT
+                && state.model().forwardingOf(way.pool()) == Forwarding.TUNNEL;
+    }
+
+    /** A listener that rejects its clients bypasses the slots, so its connections need the previous way. */
+    private static boolean rejects(ClusterState state, Listener listener) {
+        return listener.whenEmpty() instanceof EmptyPolicy.Reject && state.empty(listener.poolId());
+    }
+
+    private static boolean accepts(Listener listener, Protocol protocol) {
+        return listener.traffic().transport().orElse(protocol) == protocol;
+    }
+}

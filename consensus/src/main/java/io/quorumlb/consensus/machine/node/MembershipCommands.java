@@ -1,0 +1,183 @@
+package io.quorumlb.consensus.machine.node;
+
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.command.Outcome.Cause;
+import io.quorumlb.consensus.machine.edit.AddressChecks;
+import io.quorumlb.consensus.machine.state.ApplyResult;
+import io.quorumlb.consensus.machine.state.ApplyResults;
+import io.quorumlb.consensus.machine.state.ClusterNodes;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.GatewayId;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.model.VotingRole;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Applies membership changes. A new node inherits the gateway addresses of a removed one. */
+public final class MembershipCommands {
+    /** The maximum number of nodes in a cluster. */
+    static final int NODES_MAX = 100;
+
+    /** The maximum below feature level 2, whose nodes all gossip with each other. */
+    static final int NODES_MAX_RELEASED = 16;
+
+    /** The maximum number of voters. Every write waits for a majority of them. */
+    static final int VOTERS_MAX = 5;
+
+    private MembershipCommands() {}
+
+    public static ApplyResult bootstrap(ClusterState state, Command.BootstrapCluster command) {
+        if (!state.nodes().members().isEmpty()) {
+            return ApplyResults.rejected(
+                    state,
+                    Cause.STALE,
+                    "nodes",
+                    "the cluster is already bootstrapped with nodes %s"
+                            .formatted(state.nodes().members().keySet()));
+        }
+        SortedMap<NodeId, ClusterNode> members = new TreeMap<>();
+        command.nodes().forEach(node -> members.put(node.id(), node));
+        return withMembership(state, members);
+    }
+
+    public static ApplyResult set(ClusterState state, Command.SetNode set) {
+        ClusterNode node = set.after();
+        SortedMap<NodeId, ClusterNode> members = new TreeMap<>(state.nodes().members());
+        Optional<ClusterNode> present = Optional.ofNullable(members.put(node.id(), node));
+        if (!present.equals(set.before())) {
+            return ApplyResults.rejected(
+                    state,
+                    set.before().isEmpty() ? Cause.ALREADY_EXISTS : Cause.STALE,
+                    "node.id",
+                    present.isEmpty()
+                            ? "node %s no longer exists".formatted(node.id())
+                            : "node %s already exists, at %s"
+                                    .formatted(node.id(), present.get().address()));
+        }
+        Optional<ClusterNode> sameAddress = members.values().stream()
+                .filter(other ->
+                        !other.id().equals(node.id()) && other.address().equals(node.address()))
+                .findFirst();
+        if (sameAddress.isPresent()) {
+            return ApplyResults.rejected(
+                    state,
+                    Cause.INVALID,
+                    "node.address",
+                    "%s is the address of node %s: each node needs its own address"
+                            .formatted(node.address(), sameAddress.get().id()));
+        }
+        Optional<String> taken = AddressChecks.checkNodeAddress(state, node.address());
+        if (taken.isPresent()) {
+            return ApplyResults.rejected(state, Cause.INVALID, "node.address", taken.get());
+        }
+        int nodesMax = state.featureLevel() >= 2 ? NODES_MAX : NODES_MAX_RELEASED;
+        if (members.size() > nodesMax) {
+            return ApplyResults.rejected(
+                    state, Cause.LIMIT, "node.id", "a cluster can have at most %d nodes".formatted(nodesMax));
+        }
+        long voters = members.values().stream()
+                .filter(other -> other.role() != VotingRole.NON_VOTER)
+                .count();
+        boolean addsVoter = node.role() != VotingRole.NON_VOTER
+                && present.filter(before -> before.role() != VotingRole.NON_VOTER)
+                        .isEmpty();
+        if (addsVoter && voters > VOTERS_MAX) {
+            return ApplyResults.rejected(
+                    state,
+                    Cause.LIMIT,
+                    "node.role",
+                    "a cluster can have at most %d voters: add the node as a non-voter, or demote another node first"
+                            .formatted(VOTERS_MAX));
+        }
+        return members.values().stream().anyMatch(other -> other.role() == VotingRole.VOTER)
+                ? withMembership(state, members)
+                : rejectLastVoter(state, node.id());
+    }
+
+    public static ApplyResult remove(ClusterState state, Command.RemoveNode remove) {
+        SortedMap<NodeId, ClusterNode> members = new TreeMap<>(state.nodes().members());
+        if (members.remove(remove.node()) == null) {
+            return ApplyResults.rejected(
+                    state,
+                    Cause.NOT_FOUND,
+                    "node",
+                    "there is no node %s: the cluster has %s".formatted(remove.node(), members.keySet()));
+        }
+        return members.values().stream().anyMatch(other -> other.role() == VotingRole.VOTER)
+                ? withMembership(state, members)
+                : rejectLastVoter(state, remove.node());
+    }
+
+    private static ApplyResult rejectLastVoter(ClusterState state, NodeId last) {
+        return ApplyResults.rejected(
+                state,
+                Cause.LIMIT,
+                "node",
+                "node %s is the last voter: it cannot be removed or demoted".formatted(last));
+    }
+
+    private static ApplyResult withMembership(ClusterState state, SortedMap<NodeId, ClusterNode> members) {
+        ClusterNodes nodes = state.nodes();
+        SortedSet<NodeId> ids = new TreeSet<>(members.keySet());
+        ClusterState next = inheritGateways(state, ids)
+                .withNodes(
+                        new ClusterNodes(members, retain(ids, nodes.outOfService()), retain(ids, nodes.maintenance())))
+                .withOwnership(state.ownership().retainNodes(ids));
+        return new ApplyResult(next, new Outcome.Done(0, next.revision()));
+    }
+
+    private static <T> SortedMap<NodeId, T> retain(SortedSet<NodeId> members, SortedMap<NodeId, T> known) {
+        SortedMap<NodeId, T> kept = new TreeMap<>(known);
+        kept.keySet().retainAll(members);
+        return kept;
+    }
+
+    /**
+     * In each segment, gives a removed node's gateway addresses to a new node that has none, so that no member's route
+     * has to change.
+     */
+    private static ClusterState inheritGateways(ClusterState state, SortedSet<NodeId> members) {
+        Model model = state.model();
+        SortedMap<GatewayId, NodeId> moved = new TreeMap<>(state.movedGateways());
+        var segments = model.segments();
+        for (Segment segment : List.copyOf(segments.values())) {
+            SortedSet<NodeId> orphans = new TreeSet<>(segment.preferredOwners());
+            orphans.removeAll(members);
+            SortedSet<NodeId> newcomers = new TreeSet<>(members);
+            newcomers.removeAll(segment.preferredOwners());
+            // Only new nodes inherit. An existing node without a gateway was configured that way on purpose.
+            newcomers.removeAll(state.nodes().members().keySet());
+            if (!state.nodes().members().isEmpty() && !orphans.isEmpty() && !newcomers.isEmpty()) {
+                NodeId removed = orphans.first();
+                NodeId newcomer = newcomers.first();
+                segments = segments.with(segment.id(), segment.withGatewaysMoved(removed, newcomer));
+                // The current owner keeps the addresses until the new node is forwarding.
+                NodeId owner = moved.getOrDefault(new GatewayId(segment.id(), removed), removed);
+                moved.remove(new GatewayId(segment.id(), removed));
+                Stream.of(owner)
+                        .filter(node -> !node.equals(newcomer) && members.contains(node))
+                        .forEach(node -> moved.put(new GatewayId(segment.id(), newcomer), node));
+            }
+        }
+        return segments.equals(model.segments())
+                ? state
+                : state.withConfiguration(
+                                model.next(
+                                        segments,
+                                        model.pools(),
+                                        model.members(),
+                                        model.listeners(),
+                                        model.loadBalancers()),
+                                state.lastIds())
+                        .withMovedGateways(moved);
+    }
+}

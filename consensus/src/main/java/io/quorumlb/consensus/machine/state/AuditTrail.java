@@ -1,0 +1,62 @@
+package io.quorumlb.consensus.machine.state;
+
+import io.quorumlb.consensus.model.Caller;
+import io.quorumlb.consensus.model.Role;
+import io.quorumlb.consensus.revision.FairShare;
+import io.quorumlb.consensus.revision.SlidingList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The audit records of the most recent successful writes. They are part of the replicated state, so a record is as
+ * durable as its write.
+ *
+ * @param records oldest first, at most {@value #COUNT_MAX}
+ */
+public record AuditTrail(List<WriteRecord> records) {
+    /** The maximum number of records; a further one evicts one. */
+    public static final int COUNT_MAX = 10_000;
+
+    public AuditTrail {
+        records = SlidingList.copyOf(records);
+    }
+
+    /** Returns an empty trail. */
+    public static AuditTrail none() {
+        return new AuditTrail(List.of());
+    }
+
+    /** Returns the sequence number of the last record; 0 if there is none. */
+    public long last() {
+        return records.isEmpty() ? 0 : records.getLast().sequence();
+    }
+
+    /** Returns the record with a sequence number, or empty if it is not retained. */
+    public Optional<WriteRecord> record(long sequence) {
+        int at = SlidingList.search(records, WriteRecord::sequence, sequence);
+        return at < records.size() && records.get(at).sequence() == sequence
+                ? Optional.of(records.get(at))
+                : Optional.empty();
+    }
+
+    /** Appends a record. A full trail evicts the oldest record of the caller that has the most. */
+    AuditTrail with(WriteRecord record, int featureLevel) {
+        SlidingList<WriteRecord> all = SlidingList.copyOf(records).with(record);
+        if (all.size() <= COUNT_MAX) {
+            return new AuditTrail(all);
+        }
+        int evicted = featureLevel < FairShare.SINCE ? 0 : FairShare.selectEviction(all, Holder::of, _ -> 1);
+        return new AuditTrail(all.replacing(evicted, evicted + 1, List.of()));
+    }
+
+    /** A caller's writes without effect count separately, so that repeating one does not erase its real changes. */
+    private record Holder(String caller, Role role, boolean withoutEffect) {
+        static Holder of(WriteRecord record) {
+            Caller caller = record.author().caller();
+            return new Holder(
+                    caller.name(),
+                    caller.role(),
+                    record.unchanged() && record.author().changes().isEmpty());
+        }
+    }
+}

@@ -1,0 +1,419 @@
+package io.quorumlb.consensus.machine.state;
+
+import io.quorumlb.consensus.machine.edit.ObjectIds;
+import io.quorumlb.consensus.model.GatewayId;
+import io.quorumlb.consensus.model.IdFilter;
+import io.quorumlb.consensus.model.IdMap;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.model.SlotHashing;
+import io.quorumlb.consensus.ownership.NodeLink;
+import io.quorumlb.consensus.ownership.Ownership;
+import io.quorumlb.consensus.ownership.VipOwner;
+import io.quorumlb.consensus.pool.Handovers;
+import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.consensus.pool.ListenerWayChange;
+import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.PoolHandover;
+import io.quorumlb.consensus.pool.ReportedWeights;
+import io.quorumlb.consensus.revision.Configuration;
+import io.quorumlb.consensus.revision.FairShare;
+import io.quorumlb.consensus.revision.MemberTimers;
+import io.quorumlb.consensus.revision.Revision;
+import io.quorumlb.consensus.revision.RevisionHistory;
+import io.quorumlb.consensus.revision.Timers;
+import io.quorumlb.consensus.webhook.Webhooks;
+import io.quorumlb.maglev.SlotFunction;
+import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Protocol;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The replicated state: everything that the cluster has committed.
+ *
+ * @param revision the number of configuration changes so far
+ * @param model the configuration objects
+ * @param lastIds the last ID assigned per kind; see {@link ObjectIds}
+ * @param history the latest generations per pool, oldest first, at most {@link #HISTORY_MAX}
+ * @param nodes the membership and service state of the nodes
+ * @param movedGateways the current owners of gateways that have failed over; all others are with their preferred owners
+ * @param emptySince the empty pools, each with the generation that left it without eligible members
+ * @param discoveryProblems the pools whose members differ from their DNS name, each with the reason
+ * @param hashing the hash function that maps TCP connections to slots
+ * @param requests the outcomes of recent writes
+ * @param timers the pending member timers
+ * @param featureLevel the level that every node supports; 0 until one is committed. Any change to how {@code apply}
+ *     treats an entry that a released version knows must be conditional on this level
+ * @param revisions the recent configuration changes, each with its reverse delta
+ * @param webhooks the webhooks and their undelivered events
+ * @param ownership the owners of the VIPs inside segments, and the nodes' MAC addresses
+ * @param handovers the state of the replicated connection table
+ */
+@RecordBuilder
+public record ClusterState(
+        long revision,
+        Model model,
+        LastIds lastIds,
+        IdMap<List<PoolGeneration>> history,
+        ClusterNodes nodes,
+        SortedMap<GatewayId, NodeId> movedGateways,
+        IdMap<Long> emptySince,
+        IdMap<String> discoveryProblems,
+        SlotHashing hashing,
+        RequestCache requests,
+        Timers timers,
+        int featureLevel,
+        RevisionHistory revisions,
+        Webhooks webhooks,
+        Ownership ownership,
+        Handovers handovers)
+        implements ClusterStateBuilder.With {
+    /** The number of generations retained per pool. */
+    public static final int HISTORY_MAX = 64;
+
+    private static final IdFilter<List<PoolGeneration>> IN_RELEASED_HANDOVER = new IdFilter<>(
+            generations -> !generations.isEmpty() && generations.getLast().handoverFrom() > 0);
+
+    /** The last ID assigned for each kind of object. */
+    public record LastIds(int segment, int pool, int member, int listener, int loadBalancer, int prefixList) {
+        /** Creates the IDs of a cluster that never had a load balancer or a prefix list. */
+        public LastIds(int segment, int pool, int member, int listener) {
+            this(segment, pool, member, listener, 0, 0);
+        }
+    }
+
+    /** Copies the gateway map. */
+    public ClusterState {
+        movedGateways = Collections.unmodifiableSortedMap(new TreeMap<>(movedGateways));
+    }
+
+    /** Returns the state of a new cluster. */
+    public static ClusterState empty() {
+        return new ClusterState(
+                0,
+                Model.empty(),
+                new LastIds(0, 0, 0, 0),
+                IdMap.empty(),
+                ClusterNodes.none(),
+                new TreeMap<>(),
+                IdMap.empty(),
+                IdMap.empty(),
+                SlotHashing.INITIAL,
+                RequestCache.none(),
+                Timers.none(),
+                0,
+                RevisionHistory.none(),
+                Webhooks.NONE,
+                Ownership.NONE,
+                Handovers.NONE);
+    }
+
+    /** Returns the current generation of a pool; empty before its first. */
+    public Optional<PoolGeneration> generation(int poolId) {
+        List<PoolGeneration> generations = history.getOrDefault(poolId, List.of());
+        return generations.isEmpty() ? Optional.empty() : Optional.of(generations.getLast());
+    }
+
+    /** Returns the number of a pool's current generation, 0 before its first. */
+    public long generationNumber(int poolId) {
+        return generation(poolId).map(PoolGeneration::number).orElse(0L);
+    }
+
+    public ClusterState withConfiguration(Model next, LastIds ids) {
+        IdMap<List<PoolGeneration>> kept = history;
+        for (int pool : next.pools().changedSince(model.pools())) {
+            kept = next.pools().containsKey(pool) ? kept : kept.without(pool);
+        }
+        var changed = with().revision(revision + 1)
+                .model(next.stamped(model, revision + 1))
+                .lastIds(ids)
+                .history(kept)
+                .discoveryProblems(RetainedState.discoveryProblems(this, next))
+                .movedGateways(RetainedState.validMoves(movedGateways, next.segments()))
+                .timers(timers.after(model, next))
+                .build();
+        if (!ownership.vips().isEmpty()) {
+            changed = changed.withOwnership(
+                    ownership.retainVips(changed.model.ownedVips().keySet()));
+        }
+        return changed.withEmptySince(EmptyPools.of(this, changed));
+    }
+
+    public ClusterState withGeneration(PoolGeneration generation) {
+        List<PoolGeneration> generations = new ArrayList<>(history.getOrDefault(generation.poolId(), List.of()));
+        generations.add(generation);
+        if (generations.size() > HISTORY_MAX) {
+            generations.removeFirst();
+        }
+        var changed = withHistory(history.with(generation.poolId(), List.copyOf(generations)));
+        return changed.withEmptySince(EmptyPools.of(changed, generation.poolId()));
+    }
+
+    /**
+     * Returns true if a pool is empty: a generation left it without eligible members, and no later one has reached its
+     * {@code min_eligible}.
+     */
+    public boolean empty(int poolId) {
+        return emptySince.containsKey(poolId);
+    }
+
+    /** Returns a copy with the given timers and the next revision. */
+    public ClusterState withTimersRevision(Timers other) {
+        ClusterState next = with().revision(revision + 1).timers(other).build();
+        return next.withEmptySince(EmptyPools.of(this, next));
+    }
+
+    /** Returns the operator-defined part of the state. */
+    public Configuration configuration() {
+        return new Configuration(revision, model, timers);
+    }
+
+    /** Returns a copy with the change appended to the revision history. */
+    public ClusterState with(Revision change) {
+        return withRevisions(
+                featureLevel >= FairShare.SINCE
+                        ? revisions.withFairEviction(change, configuration())
+                        : revisions.with(change));
+    }
+
+    public ClusterState with(Timers other) {
+        ClusterState changed = withTimers(other);
+        return changed.withEmptySince(EmptyPools.of(this, changed));
+    }
+
+    /** Returns the health that an operator's hold forces on a member, if any. */
+    public Optional<Health> heldHealth(int memberId) {
+        return timers.of(memberId).hold().map(MemberTimers.Hold::health);
+    }
+
+    /** Returns true if a member receives traffic when healthy: it is enabled, has a weight and is not held down. */
+    public boolean acceptsTraffic(Member member) {
+        return member.acceptsTraffic() && !heldHealth(member.id()).equals(Optional.of(Health.DOWN));
+    }
+
+    /** Returns true if the member {@linkplain #acceptsTraffic accepts traffic} and has not drained itself by reporting weight 0. */
+    public boolean wantsTraffic(Member member) {
+        return acceptsTraffic(member) && !reportedWeights(member.poolId()).drains(member.id());
+    }
+
+    /** Returns the reported weights of a pool's current generation. */
+    public ReportedWeights reportedWeights(int poolId) {
+        return generation(poolId).map(PoolGeneration::reportedWeights).orElse(ReportedWeights.NONE);
+    }
+
+    /**
+     * Returns the IDs of the pools whose settings, members, member timers, listeners, generations, emptiness or
+     * handovers changed. Deleted pools are included.
+     */
+    public SortedSet<Integer> poolsChangedSince(ClusterState before) {
+        SortedSet<Integer> pools = new TreeSet<>(model.pools().changedSince(before.model.pools()));
+        pools.addAll(history.changedSince(before.history));
+        pools.addAll(emptySince.changedSince(before.emptySince));
+        pools.addAll(handovers.pools().changedSince(before.handovers.pools()));
+        pools.addAll(handovers.listenerOrders().changedSince(before.handovers.listenerOrders()));
+        if (handovers.tag() != before.handovers.tag()) {
+            pools.addAll(model.pools().keySet());
+        }
+        SortedSet<Integer> members = new TreeSet<>(model.members().changedSince(before.model.members()));
+        if (!timers.equals(before.timers)) {
+            members.addAll(before.timers.members().keySet());
+            members.addAll(timers.members().keySet());
+        }
+        SortedSet<Integer> listeners = model.listeners().changedSince(before.model.listeners());
+        for (Model one : List.of(before.model, model)) {
+            members.forEach(id -> Optional.ofNullable(one.members().get(id))
+                    .map(Member::poolId)
+                    .ifPresent(pools::add));
+            listeners.forEach(id -> Optional.ofNullable(one.listeners().get(id))
+                    .map(Listener::poolId)
+                    .ifPresent(pools::add));
+        }
+        return pools;
+    }
+
+    /** Returns the nodes that must not receive traffic, with the reasons. */
+    public SortedMap<NodeId, String> outOfService() {
+        return nodes.outOfService();
+    }
+
+    /** Returns true if the node is in service. */
+    public boolean inService(NodeId node) {
+        return !outOfService().containsKey(node);
+    }
+
+    /** Returns the hash function that maps TCP connections to slots. */
+    public SlotFunction slotFunction() {
+        return hashing.function();
+    }
+
+    public ClusterState with(SlotFunction function) {
+        // Versions at feature level 0 do not record that a choice was made.
+        return withHashing(new SlotHashing(function, hashing.chosen() || featureLevel > 0));
+    }
+
+    /** Returns the ID of the pool that gets a listener's traffic: its fallback pool while its own is empty. */
+    public int servingPool(Listener listener) {
+        return model.fallbackOf(listener)
+                .filter(_ -> empty(listener.poolId()))
+                .map(Pool::id)
+                .orElse(listener.poolId());
+    }
+
+    /** Returns the tag of the replicated connection table; empty while the cluster uses the released flows. */
+    public OptionalLong connectionTag() {
+        return handovers.tag() == 0 ? OptionalLong.empty() : OptionalLong.of(handovers.tag());
+    }
+
+    /**
+     * Returns the IDs of the listeners that reach a pool, as their own pool, their fallback pool or a former pool in a
+     * handover. The listener that has reached it for the longest time comes first.
+     */
+    public List<Integer> listenerOrder(int poolId) {
+        return handovers
+                .listenerOrders()
+                .find(poolId)
+                .orElseGet(() -> model.listenersReaching(poolId).stream()
+                        .map(Listener::id)
+                        .toList());
+    }
+
+    /** Returns the listeners of {@link #listenerOrder}. Unlike the model's, they include the former listeners. */
+    public List<Listener> listenersReaching(int poolId) {
+        return handovers
+                .listenerOrders()
+                .find(poolId)
+                .map(ids -> ids.stream()
+                        .flatMap(id -> model.listeners().find(id).stream())
+                        .toList())
+                .orElseGet(() -> model.listenersReaching(poolId));
+    }
+
+    /** Returns the IDs of the pools that a listener reaches: its own, its fallback pool and its former pools. */
+    public SortedSet<Integer> poolsReachedBy(Listener listener) {
+        SortedSet<Integer> pools = new TreeSet<>(List.of(listener.poolId()));
+        model.fallbackOf(listener).ifPresent(pool -> pools.add(pool.id()));
+        handovers.listeners().find(listener.id()).ifPresent(change -> pools.addAll(change.pools()));
+        return pools;
+    }
+
+    /** Returns the way that a listener keeps during step 1 of its change; empty if it takes its configured way. */
+    public Optional<ListenerWayChange.Held> heldWay(int listenerId) {
+        return handovers.listeners().find(listenerId).flatMap(ListenerWayChange::held);
+    }
+
+    /** Returns true if a listener that reaches the pool is in step 1 of a change. */
+    public boolean hasHeldListener(int poolId) {
+        return !handovers.listeners().isEmpty()
+                && listenerOrder(poolId).stream().anyMatch(id -> heldWay(id).isPresent());
+    }
+
+    /** Returns true if a listener that reaches the pool accepts the protocol. */
+    public boolean receives(int poolId, Protocol protocol) {
+        return listenersReaching(poolId).stream()
+                .anyMatch(listener -> listener.traffic().transport().orElse(protocol) == protocol);
+    }
+
+    /**
+     * Returns true if a pool uses the replicated connection table: the cluster has a tag, and no handover of the
+     * released flows is running in the pool.
+     */
+    public boolean usesConnectionTable(int poolId) {
+        return connectionTag().isPresent() && !isInReleasedHandover(poolId);
+    }
+
+    /** Returns true if a handover of either kind is running in the pool. */
+    public boolean isInHandover(int poolId) {
+        return handovers.pools().containsKey(poolId) || isInReleasedHandover(poolId);
+    }
+
+    /** Returns the IDs of the pools in which a handover of the released flows is running. */
+    public List<Integer> poolsInReleasedHandover() {
+        return IN_RELEASED_HANDOVER.ids(history);
+    }
+
+    private boolean isInReleasedHandover(int poolId) {
+        return generation(poolId).filter(current -> current.handoverFrom() > 0).isPresent();
+    }
+
+    /** Returns the deleted members that keep their connections in a pool's {@link PoolHandover}, by ID. */
+    public SortedMap<Integer, TableMember> deletedMembers(int poolId) {
+        return handovers.pools().find(poolId).map(PoolHandover::deleted).orElse(Collections.emptySortedMap());
+    }
+
+    /**
+     * Returns the IDs of the members that keep their TCP connections in a pool that uses the connection table. A
+     * drained member loses them as soon as it is deleted, which needs no generation.
+     */
+    public SortedSet<Integer> membersWithConnections(int poolId) {
+        SortedSet<Integer> ids = new TreeSet<>(deletedMembers(poolId).keySet());
+        generation(poolId).ifPresent(current -> {
+            for (TableMember member : current.members()) {
+                boolean present = model.members()
+                        .find(member.id())
+                        .filter(known -> !known.retired())
+                        .isPresent();
+                if (member.effectiveWeight() > 0 || (present && current.isDraining(member.id()))) {
+                    ids.add(member.id());
+                }
+            }
+        });
+        return ids;
+    }
+
+    /** Returns the owners of the VIPs inside segments. A VIP is absent until the leader has assigned it. */
+    public SortedMap<IpAddress, VipOwner> vipOwners() {
+        return ownership.vips();
+    }
+
+    /** Returns the nodes' committed links, by node and segment name. */
+    public SortedMap<NodeId, SortedMap<String, NodeLink>> nodeLinks() {
+        return ownership.links();
+    }
+
+    /** Returns the gateways of all segments, wherever they currently are. */
+    public SortedSet<GatewayId> gateways() {
+        SortedSet<GatewayId> all = new TreeSet<>();
+        model.segments()
+                .values()
+                .forEach(segment -> segment.preferredOwners()
+                        .forEach(preferredOwner -> all.add(new GatewayId(segment.id(), preferredOwner))));
+        return all;
+    }
+
+    /** Returns a gateway's current owner. */
+    public NodeId ownerOf(GatewayId gateway) {
+        return movedGateways.getOrDefault(gateway, gateway.home());
+    }
+
+    /** Returns a gateway's addresses and the source addresses that move with it, or an empty set if it does not exist. */
+    public SortedSet<IpAddress> addressesOf(GatewayId gateway) {
+        return model.segments()
+                .find(gateway.segmentId())
+                .map(segment -> segment.sourcesOf(gateway.home()))
+                .orElse(new TreeSet<>());
+    }
+
+    /** Returns the gateway and source addresses that a node currently owns in a segment, including those it took over. */
+    public SortedSet<IpAddress> gatewaysOf(Segment segment, NodeId owner) {
+        SortedSet<IpAddress> addresses = new TreeSet<>();
+        segment.preferredOwners().stream()
+                .filter(preferredOwner ->
+                        ownerOf(new GatewayId(segment.id(), preferredOwner)).equals(owner))
+                .forEach(preferredOwner -> addresses.addAll(segment.sourcesOf(preferredOwner)));
+        return addresses;
+    }
+}
