@@ -181,7 +181,7 @@ final class AffinityFlows {
             Match untracked =
                     FLAGS.off(BOTH_WAYS).in(SlotSets.ofPool(pool.id())).with(PREVIOUS, 0);
             add(PipelineTable.CLIENT_CHOICE, 800, untracked, new Action.SetField(RECORDED, 0));
-            addKept(affinity, ConntrackFlows.OLDER, Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0));
+            addKept(affinity, DrainCounters.OLDER, Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0));
         }
     }
 
@@ -201,7 +201,7 @@ final class AffinityFlows {
     }
 
     private static boolean inHandover(ServedPool pool) {
-        return pool.tracking().filter(tracking -> tracking.epoch() != 0).isPresent();
+        return pool.tracking().epoch() != 0;
     }
 
     private void addKept(ClientAffinity affinity, int priority, long counter) {

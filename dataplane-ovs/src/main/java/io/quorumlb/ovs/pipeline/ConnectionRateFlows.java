@@ -33,7 +33,7 @@ public final class ConnectionRateFlows {
     /** In {@code reg14}. The conntrack state cannot show this, because source NAT may have tracked the packet. */
     private static final int LOOKED_UP = 1 << 1;
 
-    /** In the conntrack mark. A handover, which can have the same zone, does not use the bit. */
+    /** In the conntrack mark. */
     private static final long ADMITTED = 1L << 28;
 
     private final ServedListener listener;
@@ -97,7 +97,7 @@ public final class ConnectionRateFlows {
                 udp,
                 meter,
                 new Action.Conntrack(
-                        zone, Action.Conntrack.NO_RECIRCULATION, true, List.of(ConntrackFlows.mark(ADMITTED))));
+                        zone, Action.Conntrack.NO_RECIRCULATION, true, List.of(ConntrackMark.set(ADMITTED))));
     }
 
     private Match packets(Protocol transport) {

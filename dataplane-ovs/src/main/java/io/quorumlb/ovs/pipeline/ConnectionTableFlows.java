@@ -28,8 +28,9 @@ final class ConnectionTableFlows {
     }
 
     /** Adds a pool's flows while it is in a handover, has a shared member port, or tracks UDP flows at all times. */
-    static void addPool(ServedPool pool, List<ServedListener> listeners, FlowList flows) {
+    static void addPool(SwitchIntent intent, ServedPool pool, List<ServedListener> listeners, FlowList flows) {
         pool.slotTracking()
+                .filter(_ -> intent.replication().isPresent())
                 .filter(tracking -> tracking.epoch() != 0
                         || SharedPorts.exist(pool, listeners)
                         || listeners.stream().anyMatch(ServedListener::remembered))

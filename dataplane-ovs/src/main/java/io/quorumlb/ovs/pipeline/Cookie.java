@@ -81,8 +81,6 @@ public final class Cookie {
         REJECT(0x19),
         /** A neighbour solicitation, which the controller responds to. */
         SOLICITATION(0x1a),
-        /** Tracks a connection's VIP when listeners share a member port. */
-        ASKED_VIP(0x1b),
         /** Evaluates another node's claim to a VIP. */
         CLAIM(0x20),
         /** A counted drop: a request for a VIP that this node has yielded to a higher ownership revision. */

@@ -84,7 +84,7 @@ final class DiversionFlows {
             draining(pool, tracking).forEach(member -> countConnections(pool.id(), member, flows));
             flows.add(
                     PipelineTable.DIVERSION,
-                    ConntrackFlows.OLDER,
+                    DrainCounters.OLDER,
                     FLAGS.on(DIVERTED).in(SlotSets.ofPool(pool.id())),
                     Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0),
                     forward());
@@ -118,20 +118,20 @@ final class DiversionFlows {
         Action again = call(PipelineTable.DIVERSION);
         flows.add(
                 PipelineTable.DIVERSION,
-                DrainCounterFlows.ENDED,
+                DrainCounters.ENDED,
                 OPERATION.on(CLOSE).in(FLAGS.on(COUNTED).in(to(member))),
                 cookie,
                 Instruction.ApplyActions.of(FLAGS.off(COUNTED).set(), again));
         flows.add(
                 PipelineTable.DIVERSION,
-                DrainCounterFlows.HEARD,
+                DrainCounters.HEARD,
                 FLAGS.on(KNOWN | ESTABLISHED).off(UDP | COUNTED | CLOSED).in(to(member)),
                 cookie,
                 Instruction.ApplyActions.of(
                         FLAGS.on(COUNTED).set(), OPERATION.on(WRITE | MARK).set(), again));
         flows.add(
                 PipelineTable.DIVERSION,
-                DrainCounterFlows.HEARD,
+                DrainCounters.HEARD,
                 FLAGS.on(ADOPTABLE).off(KNOWN | COUNTED).in(to(member)),
                 cookie,
                 Instruction.ApplyActions.of(

@@ -78,7 +78,6 @@ public enum DropCause {
                     SOLICITATION,
                     CLAIM,
                     HANDOVER,
-                    ASKED_VIP,
                     SHARED_PORT,
                     ERROR_MEMBER,
                     SOURCE_NAT,

@@ -125,9 +125,9 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
             return List.of(new Copies(table == PipelineTable.SEND_COPY.id() ? CopyEvent.MADE : CopyEvent.RECEIVED));
         }
         if (Cookie.isKind(cookie, Cookie.Kind.HANDOVER) && Cookie.object(cookie) != 0) {
-            return List.of(DrainCounterFlows.counted(flow.key(), Cookie.object(cookie)));
+            return List.of(DrainCounters.counted(flow.key(), Cookie.object(cookie)));
         }
-        if (ConntrackFlows.isOlder(flow.key())) {
+        if (DrainCounters.isOlder(flow.key())) {
             return List.of(new Older(Cookie.pool(cookie)));
         }
         return DropCause.of(cookie)

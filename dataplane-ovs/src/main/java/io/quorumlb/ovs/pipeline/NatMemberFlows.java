@@ -11,7 +11,6 @@ import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -113,13 +112,10 @@ final class NatMemberFlows {
     }
 
     private void addRequest(Match match, Action... actions) {
-        List<Action> all = new ArrayList<>(List.of(actions));
-        boolean stateless = shared.replicated() ? shared.alone(listener) : shared.rank(listener) == 0;
-        if (!stateless && shared.replicated()) {
+        List<Action> all = List.of(actions);
+        boolean stateless = shared.alone(listener);
+        if (!stateless) {
             ReplyEntryFlows.add(listener, poolId, member.id(), match, all, shared.others(listener), flows);
-        } else if (!stateless) {
-            all.addAll(SharedPortRequestFlows.prepare());
-            sharedPortFlows().addRequests();
         }
         flows.add(
                 PipelineTable.MEMBER,
@@ -130,22 +126,14 @@ final class NatMemberFlows {
                 Pipeline.goTo(stateless ? PipelineTable.TTL : PipelineTable.ASKED_VIP));
     }
 
-    private SharedPortRequestFlows sharedPortFlows() {
-        return new SharedPortRequestFlows(
-                listener, poolId, member, port, shared.rank(listener), transport(), zones, flows);
-    }
-
     private Protocol transport() {
         return listener.traffic().transport().orElseThrow();
     }
 
     private void addReply(int priority, Match match, Action... actions) {
-        Match ofMember = Headers.from(match, member.address());
-        Match replies = ofMember.with(Field.IN_PORT, port.number());
+        Match replies = Headers.from(match, member.address()).with(Field.IN_PORT, port.number());
         if (shared.alone(listener)) {
             addTranslation(PipelineTable.UN_DNAT, priority, replies, actions);
-        } else if (!shared.replicated()) {
-            addLevelOneReply(priority, ofMember, replies, actions);
         } else if (shared.rank(listener) == 0) {
             ReplyListenerFlows.addLookup(poolId, member.id(), priority, replies, zones, flows);
             addTranslation(PipelineTable.ANSWERING_VIP, 10, replies, actions);
@@ -162,15 +150,5 @@ final class NatMemberFlows {
                 Cookie.of(Cookie.Kind.UN_DNAT, poolId, member.id()),
                 Instruction.ApplyActions.of(actions),
                 Pipeline.goTo(PipelineTable.RETURN_EGRESS));
-    }
-
-    private void addLevelOneReply(int priority, Match ofMember, Match replies, Action... actions) {
-        var replyFlows = new SharedPortReplyFlows(transport(), poolId, member.id(), zones, flows);
-        if (shared.rank(listener) == 0) {
-            replyFlows.addFirst(priority, replies, actions);
-        } else {
-            replyFlows.addOther(listener.id(), replies, actions);
-            sharedPortFlows().addAnnouncements(ofMember);
-        }
     }
 }

@@ -4,6 +4,7 @@ import io.quorumlb.net.Forwarding;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.ArrayList;
@@ -95,7 +96,7 @@ public final class Pipeline {
         SourceFilterFlows.addShared(intent.filters(), pipeline.flows);
         FragmentFlows.add(intent, pipeline.flows);
         SlotMarkFlows.addShared(intent, pipeline.flows);
-        HandoverFlows.shared(pipeline.flows);
+        pipeline.addUnusedTable();
         ConnectionTableFlows.addShared(intent, pipeline.flows);
         SortedSet<Forwarding> modes = modes(intent);
         modes.forEach(mode -> pipeline.flowsOf(mode).addShared());
@@ -179,15 +180,26 @@ public final class Pipeline {
         return modes.computeIfAbsent(mode, _ -> ForwardingFlows.of(mode, intent, flows));
     }
 
+    /** Every released switch has this flow. It stays so that an upgrade of the controller changes no flow. */
+    private void addUnusedTable() {
+        flows.add(
+                PipelineTable.HANDOVER,
+                10,
+                Match.of(),
+                Cookie.of(Cookie.Kind.HANDOVER, 0, 0),
+                goTo(PipelineTable.MEMBER));
+    }
+
     private void addSharedPorts() {
         if (flows.uses(PipelineTable.ANSWERING_VIP)) {
+            if (intent.replication().isEmpty()) {
+                throw new IllegalArgumentException("listeners share a member port, which needs the connection table");
+            }
             flows.addMiss(PipelineTable.ASKED_VIP);
             flows.addMiss(PipelineTable.ANSWERING_VIP);
-            if (intent.replication().isPresent()) {
-                ReplyEntryFlows.addShared(intent, flows);
-                ReplyListenerFlows.addShared(intent, flows);
-                AdoptionFlows.addShared(intent.zones(), flows);
-            }
+            ReplyEntryFlows.addShared(intent, flows);
+            ReplyListenerFlows.addShared(intent, flows);
+            AdoptionFlows.addShared(intent.zones(), flows);
         }
     }
 
@@ -196,8 +208,7 @@ public final class Pipeline {
         listeners.forEach(listener -> SlotFunctions.add(intent, pool, listener, flows));
         SegmentClientFlows.addRejection(intent, pool, flows);
         SlotSets.add(pool, listeners, flows);
-        HandoverFlows.add(pool, listeners, intent.datapath(), intent.zones(), flows);
-        ConnectionTableFlows.addPool(pool, listeners, flows);
+        ConnectionTableFlows.addPool(intent, pool, listeners, flows);
         AffinityFlows.addPool(intent, pool, listeners, flows);
         flowsOf(pool.forwarding()).addPool(pool, listeners);
         EgressFlows.addMembers(intent, pool, flows);

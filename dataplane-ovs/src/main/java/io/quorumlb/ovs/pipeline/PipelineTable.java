@@ -26,7 +26,7 @@ public enum PipelineTable {
     SLOT_FUNCTION(10),
     /** Finds the member that owns the slot. */
     SLOTS(11),
-    /** Keeps existing connections on the slot's previous owner. */
+    /** Unused. Slot flows that a release of feature level 1 left in the switch may lead here. */
     HANDOVER(12),
     /** Writes the member's address and port. */
     MEMBER(13),

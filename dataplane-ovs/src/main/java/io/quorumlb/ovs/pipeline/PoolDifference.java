@@ -54,7 +54,6 @@ final class PoolDifference {
     private static boolean hasSameStructure(ServedPool one, ServedPool other) {
         return one.forwarding() == other.forwarding()
                 && one.affinity().isPresent() == other.affinity().isPresent()
-                && one.tracking().isPresent() == other.tracking().isPresent()
                 && locations(one).equals(locations(other));
     }
 

@@ -31,8 +31,7 @@ import java.util.List;
 
 /**
  * Tables 88, 101, 102 and 14: derive the reply entries of shared member ports from the connection table. A reply entry
- * is keyed by client and member, and its mark holds the listener ID. Zones and marks are those of the level 1 flows,
- * whose entries therefore stay valid.
+ * is keyed by client and member, and its mark holds the listener ID. Zones and marks are the same in all releases, so entries survive an upgrade.
  */
 final class ReplyEntryFlows {
     /** The bits of a reply entry's mark that hold the listener ID. */
@@ -42,7 +41,7 @@ final class ReplyEntryFlows {
     static final long LISTENER = (1 << LISTENER_BITS) - 1;
 
     private static final long COOKIE = Cookie.of(Cookie.Kind.SHARED_PORT, 0, 0);
-    private static final int TRACKED = ConntrackFlows.TRACKED;
+    private static final int TRACKED = 0x20;
 
     private ReplyEntryFlows() {}
 
@@ -101,7 +100,7 @@ final class ReplyEntryFlows {
         return commit(
                 zones.established(),
                 new Action.Move(Field.REG3, 0, Field.CT_MARK, 0, LISTENER_BITS),
-                ConntrackFlows.mark(CLOSED));
+                ConntrackMark.set(CLOSED));
     }
 
     /** Keeps the flags that the member's packets have set, which {@link PipelineTable#STORE} would overwrite. */
@@ -171,7 +170,7 @@ final class ReplyEntryFlows {
                 PipelineTable.SUPERSEDE,
                 90,
                 ofMember.with(Field.CT_STATE, TRACKED, TRACKED)
-                        .with(Field.CT_MARK, memberId | ESTABLISHED, ConntrackFlows.MEMBER | ESTABLISHED | CLOSED),
+                        .with(Field.CT_MARK, memberId | ESTABLISHED, ConntrackMark.MEMBER | ESTABLISHED | CLOSED),
                 cookie,
                 Instruction.ApplyActions.of(commit(
                         Action.Conntrack.ZONE_IN_REGISTER,

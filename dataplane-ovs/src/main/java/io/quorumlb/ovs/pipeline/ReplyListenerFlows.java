@@ -119,7 +119,7 @@ final class ReplyListenerFlows {
     }
 
     private static Action mark(int zone, long flag, int next) {
-        return new Action.Conntrack(zone, next, true, List.of(ConntrackFlows.mark(flag)));
+        return new Action.Conntrack(zone, next, true, List.of(ConntrackMark.set(flag)));
     }
 
     private void add(int priority, Match match, Action... actions) {

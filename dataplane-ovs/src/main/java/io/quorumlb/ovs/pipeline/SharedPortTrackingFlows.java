@@ -74,7 +74,7 @@ final class SharedPortTrackingFlows {
                             Action.Conntrack.ZONE_IN_REGISTER,
                             Action.Conntrack.NO_RECIRCULATION,
                             true,
-                            List.of(ConntrackFlows.mark(CARRIED))));
+                            List.of(ConntrackMark.set(CARRIED))));
             addSynCopy(TcpFlags.syn(family), flows);
         }
     }

@@ -3,7 +3,6 @@ package io.quorumlb.ovs.pipeline;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
-import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
@@ -21,7 +20,7 @@ import java.util.stream.Stream;
  */
 final class SharedPorts {
     private final int ownPort;
-    private final boolean replicated;
+
     private final Map<Ports, List<ServedListener>> listeners = new HashMap<>();
 
     private record Ports(Protocol transport, PortRange range) {}
@@ -34,8 +33,7 @@ final class SharedPorts {
      */
     SharedPorts(ServedPool pool, int ownPort, List<ServedListener> reaching) {
         this.ownPort = ownPort;
-        replicated = pool.tracking().isPresent();
-        List<Integer> order = pool.tracking().map(PoolTracking::listenerOrder).orElse(List.of());
+        List<Integer> order = pool.tracking().listenerOrder();
         reaching.stream()
                 .sorted(Comparator.<ServedListener>comparingInt(
                                 listener -> order.contains(listener.id()) ? order.indexOf(listener.id()) : order.size())
@@ -57,8 +55,7 @@ final class SharedPorts {
                                 Stream.of(SlotSets.poolOf(SlotSets.activeSet(intent, listener))),
                                 listener.handover().stream().flatMap(handover -> handover.pools().stream()))
                         .flatMap(id -> intent.pool(id).stream())
-                        .filter(pool -> pool.forwarding() == Forwarding.NAT
-                                && pool.tracking().isPresent())
+                        .filter(pool -> pool.forwarding() == Forwarding.NAT)
                         .anyMatch(pool -> sharesPort(intent, listener, pool));
     }
 
@@ -97,7 +94,7 @@ final class SharedPorts {
 
     /**
      * Returns the listener's position among those that lead to the same ports. A reply without an entry belongs to the
-     * first, at position 0: the one that reached the pool first or, with the level 1 flows, has the lowest ID.
+     * first, at position 0: the one that reached the pool first.
      */
     int rank(ServedListener listener) {
         return Math.max(0, sharing(listener).indexOf(listener));
@@ -113,11 +110,6 @@ final class SharedPorts {
         return sharing(listener).stream()
                 .filter(other -> other.id() != listener.id())
                 .toList();
-    }
-
-    /** Returns true if the pool uses the connection table, and not the announcements of the level 1 flows. */
-    boolean replicated() {
-        return replicated;
     }
 
     private List<ServedListener> sharing(ServedListener listener) {

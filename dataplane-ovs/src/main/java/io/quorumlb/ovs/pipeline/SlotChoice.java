@@ -44,12 +44,9 @@ record SlotChoice(OptionalInt slot, int owner, int previous, boolean learning) {
                     before.previous == SlotTable.NO_OWNER ? before.owner : before.previous,
                     handover.learning() && !listener.remembered());
         }
-        // The level 1 flows learn even for a listener that tracks its UDP flows at all times.
-        boolean remembered = listener.remembered()
-                && intent.pool(SlotSets.poolOf(SlotSets.activeSet(intent, listener)))
-                        .flatMap(ServedPool::tracking)
-                        .isPresent();
-        return new SlotChoice(current.slot, current.owner, current.previous, current.learning && !remembered);
+
+        return new SlotChoice(
+                current.slot, current.owner, current.previous, current.learning && !listener.remembered());
     }
 
     private static SlotChoice inSet(SwitchIntent intent, int set, SlotFunction function, HashFields hash, Tuple tuple) {
@@ -69,10 +66,6 @@ record SlotChoice(OptionalInt slot, int owner, int previous, boolean learning) {
                     tracking.previousOwner(slot),
                     tracking.learning().contains(slot));
         }
-        return pool.slotHandover()
-                .filter(_ -> set == pool.id() && owner != SlotTable.NO_OWNER)
-                .map(handover ->
-                        new SlotChoice(OptionalInt.of(slot), owner, handover.previousOwner(slot), handover.learning()))
-                .orElse(new SlotChoice(OptionalInt.of(slot), owner, SlotTable.NO_OWNER, false));
+        return new SlotChoice(OptionalInt.of(slot), owner, SlotTable.NO_OWNER, false);
     }
 }

@@ -2,7 +2,6 @@ package io.quorumlb.ovs.pipeline;
 
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
-import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.FlowKey;
@@ -109,7 +108,7 @@ public final class SlotSets {
 
     /** Adds the slot sets of a pool that its listeners can use. */
     static void add(ServedPool pool, List<ServedListener> listeners, FlowList flows) {
-        boolean always = HandoverFlows.always(pool, listeners);
+
         int failOpenSlots = pool.failOpen()
                 .map(table -> Math.max(table.slots(), pool.hashedSlots()))
                 .orElse(0);
@@ -119,7 +118,7 @@ public final class SlotSets {
                 Cookie.Kind.SLOT,
                 pool.id(),
                 pool.table(),
-                (slot, owner) -> instructions(pool, always, slot, owner),
+                (slot, owner) -> instructions(pool, slot, owner),
                 slots);
         addFailClose(pool, pool.id(), flows);
         pool.failOpen().ifPresent(table -> {
@@ -188,10 +187,7 @@ public final class SlotSets {
     }
 
     private static int previousOwner(ServedPool pool, int slot) {
-        if (pool.slotTracking().isPresent()) {
-            return pool.slotTracking().get().previousOwner(slot);
-        }
-        return pool.slotHandover().isPresent() ? pool.slotHandover().get().previousOwner(slot) : SlotTable.NO_OWNER;
+        return pool.slotTracking().isPresent() ? pool.tracking().previousOwner(slot) : SlotTable.NO_OWNER;
     }
 
     /** Returns the key of the flow that drops packets of unowned slots. It exists for as long as its slot set. */
@@ -204,19 +200,12 @@ public final class SlotSets {
         flows.add(PipelineTable.SLOTS, key.priority(), key.match(), Cookie.of(Cookie.Kind.FAIL_CLOSE, pool.id(), 0));
     }
 
-    /** @param always whether the released flows track all slots of the pool */
-    private static List<Instruction> instructions(ServedPool pool, boolean always, int slot, int owner) {
+    private static List<Instruction> instructions(ServedPool pool, int slot, int owner) {
         int previousOwner = previousOwner(pool, slot);
-        if (pool.slotTracking().isPresent()) {
-            PoolTracking tracking = pool.slotTracking().get();
-            return previousOwner == SlotTable.NO_OWNER
-                    ? untracked(owner)
-                    : RouteFlows.trackedSlot(
-                            owner, previousOwner, tracking.learning().contains(slot));
-        }
-        return owner == SlotTable.NO_OWNER || (previousOwner == SlotTable.NO_OWNER && !always)
+        return previousOwner == SlotTable.NO_OWNER
                 ? untracked(owner)
-                : HandoverFlows.slot(owner, previousOwner);
+                : RouteFlows.trackedSlot(
+                        owner, previousOwner, pool.tracking().learning().contains(slot));
     }
 
     private static List<Instruction> untracked(int owner) {

@@ -229,7 +229,7 @@ public final class SourceNatFlows implements ForwardingFlows {
     }
 
     private Action translateSource(IpAddress source, int next) {
-        return new Action.Conntrack(memberSide, next, true, List.of(ConntrackFlows.mark(SourceNatState.KNOWN)))
+        return new Action.Conntrack(memberSide, next, true, List.of(ConntrackMark.set(SourceNatState.KNOWN)))
                 .with(Nat.source(source, FIRST_PORT, LAST_PORT));
     }
 

@@ -51,12 +51,10 @@ final class SourceNatMemberFlows {
         leaving.removeAll(lost(Protocol.TCP));
     }
 
-    /** A pool keeps the released handover state until the cluster has its connection table. */
     private SortedSet<Integer> lost(Protocol transport) {
-        return pool.tracking()
-                .map(tracking -> transport == Protocol.TCP ? tracking.lostTcp() : tracking.lostUdp())
-                .or(() -> pool.handover().map(Handover::lost))
-                .orElseGet(TreeSet::new);
+        return transport == Protocol.TCP
+                ? pool.tracking().lostTcp()
+                : pool.tracking().lostUdp();
     }
 
     /**
@@ -122,7 +120,7 @@ final class SourceNatMemberFlows {
                 MEMBER,
                 Match.of()
                         .with(Field.REG3, listener.id())
-                        .with(Field.CT_MARK, member.id(), ConntrackFlows.MEMBER)
+                        .with(Field.CT_MARK, member.id(), ConntrackMark.MEMBER)
                         .with(Field.CT_LABEL, listener.id(), (1L << ConnectionEntry.POOL_OFFSET) - 1),
                 cookie(Cookie.Kind.MEMBER, member),
                 new ActionList(ConnectionState.loadEntry())
@@ -162,7 +160,7 @@ final class SourceNatMemberFlows {
         UnaryOperator<Match> ofMember =
                 packets -> packets.with(Field.REG2, member.id()).with(Field.REG3, listener.id());
         flows.add(PipelineTable.DRAIN, MEMBER, ofMember.apply(SlotSets.ofPool(pool.id())), cookie, next);
-        flows.add(PipelineTable.DRAIN, ConntrackFlows.OLDER, ofMember.apply(Match.of()), cookie, next);
+        flows.add(PipelineTable.DRAIN, DrainCounters.OLDER, ofMember.apply(Match.of()), cookie, next);
     }
 
     private boolean failsOpen(ServedListener listener) {
@@ -222,13 +220,12 @@ final class SourceNatMemberFlows {
         IpFamily family = member.address().family();
         for (Match ending : TcpFlags.finOrRst(family)) {
             Match counted = SourceNatState.marked(ending, ConnectionState.COUNTED, ConnectionState.CLOSED);
-            flows.add(
-                    PipelineTable.DRAIN, DrainCounterFlows.ENDED, counted.with(Field.REG2, member.id()), counter, next);
+            flows.add(PipelineTable.DRAIN, DrainCounters.ENDED, counted.with(Field.REG2, member.id()), counter, next);
         }
-        flows.add(PipelineTable.DRAIN, DrainCounterFlows.HEARD, Stage.FIRST_IN_DRAIN.of(ofMember), counter, next);
+        flows.add(PipelineTable.DRAIN, DrainCounters.HEARD, Stage.FIRST_IN_DRAIN.of(ofMember), counter, next);
         flows.add(
                 PipelineTable.DRAIN,
-                ConntrackFlows.LEAVING,
+                DrainCounters.LEAVING,
                 SourceNatState.marked(
                                 TcpFlags.plainAck(family),
                                 ConnectionState.ESTABLISHED,
@@ -246,7 +243,7 @@ final class SourceNatMemberFlows {
         // This traffic keeps the handover open, and with it the flows of a deleted member.
         flows.add(
                 PipelineTable.DRAIN,
-                ConntrackFlows.OLDER,
+                DrainCounters.OLDER,
                 ofMember,
                 Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0),
                 next);

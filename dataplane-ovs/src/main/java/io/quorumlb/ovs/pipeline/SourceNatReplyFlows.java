@@ -205,7 +205,7 @@ final class SourceNatReplyFlows {
         Match replies = SourceNatState.valid(
                         Headers.from(Headers.transport(listener.vip().family(), transport), listener.vip()),
                         SourceNatState.REPLY)
-                .with(Field.CT_MARK, member.id(), ConntrackFlows.MEMBER);
+                .with(Field.CT_MARK, member.id(), ConntrackMark.MEMBER);
         long cookie = Cookie.of(Cookie.Kind.UN_DNAT, poolId, member.id());
         Instruction toClient = goTo(PipelineTable.REPLY_UPKEEP);
         if (listener.traffic() instanceof Traffic.Ports(var _, PortRange(int first, int last), var _)) {

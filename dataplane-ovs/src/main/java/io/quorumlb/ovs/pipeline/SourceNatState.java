@@ -73,7 +73,7 @@ final class SourceNatState {
     /** In the mark of an entry of the connection table: the client's last packet at this switch was a SYN. */
     static final long SYN_SEEN = 1L << 26;
 
-    static final long KNOWN_MEMBER = KNOWN | ConntrackFlows.MEMBER;
+    static final long KNOWN_MEMBER = KNOWN | ConntrackMark.MEMBER;
 
     /** The number of low slot bits that select a source address. */
     static final int BUCKET_BITS = 6;
@@ -190,9 +190,9 @@ final class SourceNatState {
     static List<Action> loadMember(boolean severalSources) {
         return severalSources
                 ? List.of(
-                        ConntrackFlows.toRemembered(),
+                        ConntrackMark.loadMember(),
                         new Action.Move(Field.CT_LABEL, LABEL_BUCKET, Field.REG1, 0, BUCKET_BITS))
-                : List.of(ConntrackFlows.toRemembered());
+                : List.of(ConntrackMark.loadMember());
     }
 
     /** Reduces the slot in {@code reg1} to its bucket, so that the datapath needs no further flow per slot. */

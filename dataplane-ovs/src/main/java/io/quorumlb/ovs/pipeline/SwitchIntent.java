@@ -47,7 +47,7 @@ import java.util.TreeSet;
  * @param fragments the IDs of the listeners that forward fragmented packets
  * @param probes the paths of health checks to VIPs; empty if there are none
  * @param tunnels the tunnels to members and from other clusters; empty if there are none
- * @param replication how the connection table is replicated; empty while the cluster uses the released flows
+ * @param replication how the connection table is replicated; empty for a switch without that table, on which no pool can have a handover or a shared member port
  * @param links VLAN handling, ports without a segment and the routes to clients
  */
 @RecordBuilder
@@ -78,7 +78,7 @@ public record SwitchIntent(
         pools = List.copyOf(pools);
     }
 
-    /** Creates the intent of a node at feature level 1, without a configured zone range. */
+    /** Creates the intent of a switch with only the basic tables, and without a configured zone range. */
     public SwitchIntent(
             Port uplink,
             SortedMap<IpFamily, MacAddress> nextHops,
@@ -317,9 +317,8 @@ public record SwitchIntent(
      * @param members all members of the generation, eligible or not, so that replies of drained members still pass
      * @param failOpen slot to member over all enabled members; present if a listener needs it
      * @param status whether its listeners use its slots
-     * @param handover the state of the released handover flows; empty if the pool does not use them
      * @param forwarding how packets reach the members
-     * @param tracking the pool's state in the replicated connection table; empty if it uses the released flows
+     * @param tracking the pool's state in the replicated connection table
      */
     public record ServedPool(
             int id,
@@ -329,14 +328,13 @@ public record SwitchIntent(
             List<ServedMember> members,
             Optional<SlotTable> failOpen,
             PoolStatus status,
-            Optional<Handover> handover,
             Forwarding forwarding,
-            Optional<PoolTracking> tracking) {
+            PoolTracking tracking) {
         public ServedPool {
             members = List.copyOf(members);
         }
 
-        /** Creates a pool in {@code nat} mode. */
+        /** Creates a pool in {@code nat} mode, without a handover. */
         public ServedPool(
                 int id,
                 long generation,
@@ -344,19 +342,13 @@ public record SwitchIntent(
                 SlotTable table,
                 List<ServedMember> members,
                 Optional<SlotTable> failOpen,
-                PoolStatus status,
-                Optional<Handover> handover) {
-            this(id, generation, digest, table, members, failOpen, status, handover, Forwarding.NAT, Optional.empty());
-        }
-
-        /** Returns the handover that the slot flows implement. Source NAT tracks every connection and needs none. */
-        public Optional<Handover> slotHandover() {
-            return forwarding == Forwarding.SOURCE_NAT ? Optional.empty() : handover;
+                PoolStatus status) {
+            this(id, generation, digest, table, members, failOpen, status, Forwarding.NAT, PoolTracking.IDLE);
         }
 
         /** Returns the tracking that the slot flows implement. Source NAT tracks every connection and needs none. */
         public Optional<PoolTracking> slotTracking() {
-            return forwarding == Forwarding.SOURCE_NAT ? Optional.empty() : tracking;
+            return forwarding == Forwarding.SOURCE_NAT ? Optional.empty() : Optional.of(tracking);
         }
 
         /** Returns the number of slots that packets are hashed to. A handover keeps a former, larger number. */
@@ -371,51 +363,22 @@ public record SwitchIntent(
 
         /** Returns the pool's client affinity, if it has any. */
         public Optional<ClientAffinity> affinity() {
-            return tracking.flatMap(PoolTracking::affinity);
+            return tracking.affinity();
         }
 
         /** Returns this pool with another forwarding mode. */
         public ServedPool with(Forwarding other) {
-            return new ServedPool(id, generation, digest, table, members, failOpen, status, handover, other, tracking);
+            return new ServedPool(id, generation, digest, table, members, failOpen, status, other, tracking);
         }
 
-        /** Returns this pool with other members. The connections of removed members are released. */
+        /** Returns this pool with other members. */
         public ServedPool with(List<ServedMember> others) {
-            SortedSet<Integer> removed = new TreeSet<>();
-            members.forEach(member -> removed.add(member.id()));
-            others.forEach(member -> removed.remove(member.id()));
-            return new ServedPool(
-                    id,
-                    generation,
-                    digest,
-                    table,
-                    others,
-                    failOpen,
-                    status,
-                    removed.isEmpty() ? handover : handover.map(slots -> slots.without(removed, table)),
-                    forwarding,
-                    tracking);
+            return new ServedPool(id, generation, digest, table, others, failOpen, status, forwarding, tracking);
         }
 
-        /** Returns this pool with a handover. */
-        public ServedPool with(Handover slots) {
-            return new ServedPool(
-                    id, generation, digest, table, members, failOpen, status, Optional.of(slots), forwarding, tracking);
-        }
-
-        /** Returns this pool with the replicated connection table instead of the released handover flows. */
+        /** Returns this pool with another state in the connection table. */
         public ServedPool with(PoolTracking other) {
-            return new ServedPool(
-                    id,
-                    generation,
-                    digest,
-                    table,
-                    members,
-                    failOpen,
-                    status,
-                    Optional.empty(),
-                    forwarding,
-                    Optional.of(other));
+            return new ServedPool(id, generation, digest, table, members, failOpen, status, forwarding, other);
         }
     }
 

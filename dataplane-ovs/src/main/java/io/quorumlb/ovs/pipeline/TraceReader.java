@@ -197,8 +197,7 @@ public final class TraceReader {
                     AFFINITY,
                     CLIENT,
                     SHARED_PORT,
-                    ERROR_MEMBER,
-                    ASKED_VIP -> "the matching flow has no output";
+                    ERROR_MEMBER -> "the matching flow has no output";
         };
     }
 }

@@ -11,7 +11,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The number of connections that a switch tracks.
@@ -24,8 +23,7 @@ import java.util.stream.Stream;
 public record TrackedConnections(
         ConntrackZones zones, SortedMap<Integer, Long> byZone, Optional<Usage> usage, Optional<Swept> swept) {
     /**
-     * The entry limit of a zone, which holds a pool's TCP connections or its UDP flows. Further connections are not
-     * tracked.
+     * The entry limit of a zone that has no limit of its own below.
      */
     public static final int MAX = 1 << 18;
 
@@ -114,9 +112,6 @@ public record TrackedConnections(
 
     /** Returns a pool's number of entries for a protocol; empty if it has not been tracked. */
     public Optional<Long> of(int pool, Protocol protocol) {
-        return Stream.concat(
-                        Stream.ofNullable(byZone.get(Handover.zone(zones, pool, protocol))),
-                        swept.flatMap(table -> table.counts().of(pool, protocol)).stream())
-                .reduce(Long::sum);
+        return swept.flatMap(table -> table.counts().of(pool, protocol));
     }
 }

@@ -3,7 +3,6 @@ package io.quorumlb.ovs.pipeline;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.connection.ConnectionEntry;
-import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.connection.SweepRules.Relevance;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
@@ -21,7 +20,7 @@ public final class TrackingScope {
     /** Analyses an intent, which takes time if many listeners reach one pool. */
     public TrackingScope(SwitchIntent intent) {
         intent.listeners().forEach(listener -> listeners.put(listener.id(), listener));
-        intent.pools().stream().filter(pool -> pool.tracking().isPresent()).forEach(pool -> pools.put(pool.id(), pool));
+        intent.pools().forEach(pool -> pools.put(pool.id(), pool));
         intent.listeners().stream()
                 .filter(listener -> SharedPorts.alwaysTracked(intent, listener))
                 .forEach(listener -> sharingListeners.add(listener.id()));
@@ -55,6 +54,6 @@ public final class TrackingScope {
     }
 
     private static int epoch(ServedPool pool) {
-        return pool.tracking().map(PoolTracking::epoch).orElse(0);
+        return pool.tracking().epoch();
     }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.packet.RejectResponder;
 import io.quorumlb.ovs.packet.TransportFrame;
@@ -17,18 +16,15 @@ import io.quorumlb.ovs.testbed.DualStackFixture;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks which members receive an ICMP error. */
 class IcmpErrorForwarderTest {
     private static final int FLOWS = 30;
 
-    @ParameterizedTest(name = "learning: {0}")
-    @ValueSource(booleans = {true, false})
-    void whileASlotChangesHandsBothItsMembersAreTold(boolean learning) {
+    @Test
+    void bothMembersOfAMovedSlotAreNotified() {
         SwitchIntent before = DualStackFixture.intent();
-        SwitchIntent during = PoolChanges.draining(before, DatapathType.NETDEV, learning);
+        SwitchIntent during = PoolChanges.draining(before);
         int moved = 0;
         for (int port = 40_000; port < 40_000 + FLOWS; port++) {
             var flow = new Tuple(

@@ -8,10 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
-import io.quorumlb.ovs.pipeline.Handover;
 import io.quorumlb.ovs.pipeline.Pipeline;
-import io.quorumlb.ovs.pipeline.SwitchIntent;
-import io.quorumlb.ovs.pipeline.TestIntents;
+import io.quorumlb.ovs.pipeline.PoolChanges;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.ovs.unixctl.ControlSocket;
@@ -29,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,16 +74,7 @@ class RevalidationTest {
     /** Connections that stay are a comfort; members that are gone must leave the table. */
     @Test
     void soIsOneThatBeginsAHandover() throws DatapathException, UnixControlException, IOException {
-        SwitchIntent site = DualStackFixture.intent();
-        List<Flow> desired = Pipeline.flows(TestIntents.intent(
-                site.uplink(),
-                site.nextHops(),
-                site.segments(),
-                site.listeners(),
-                site.pools().stream()
-                        .map(pool -> pool.with(new Handover(Optional.of(pool.table()), new TreeSet<>(), true)))
-                        .toList(),
-                site.routers()));
+        List<Flow> desired = Pipeline.flows(PoolChanges.draining(DualStackFixture.intent()));
         try (var _ = new PrivateSwitch(directory);
                 var datapath = new OvsDatapath(
                         new OvsBridge(directory, PrivateSwitch.BRIDGE), OURS, SwitchWatcher.none(), Optional::empty)) {

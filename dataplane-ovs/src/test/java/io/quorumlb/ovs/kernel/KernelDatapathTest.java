@@ -6,8 +6,6 @@ import io.quorumlb.ovs.pipeline.ConnectionRatePacketsTest;
 import io.quorumlb.ovs.pipeline.ConnectionTablePacketsTest;
 import io.quorumlb.ovs.pipeline.DirectPacketsTest;
 import io.quorumlb.ovs.pipeline.FragmentPacketsTest;
-import io.quorumlb.ovs.pipeline.HandoverOfUdpTest;
-import io.quorumlb.ovs.pipeline.HandoverPacketsTest;
 import io.quorumlb.ovs.pipeline.OwnedVipPacketsTest;
 import io.quorumlb.ovs.pipeline.RealPacketsTest;
 import io.quorumlb.ovs.pipeline.ReplyEntryPacketsTest;
@@ -50,11 +48,7 @@ class KernelDatapathTest {
                 DirectPacketsTest.class,
                 ConnectionRatePacketsTest.class,
                 SegmentClientPacketsTest.class),
-        HANDOVER(
-                HandoverPacketsTest.class,
-                HandoverOfUdpTest.class,
-                ConnectionTablePacketsTest.class,
-                SweepPacketsTest.class),
+        HANDOVER(ConnectionTablePacketsTest.class, SweepPacketsTest.class),
         SOURCE_NAT(SourceNatPacketsTest.class, SourceNatFailoverPacketsTest.class),
         SLOT_MARK(KernelSlotMarksTest.class, SlotMarkPacketsTest.class),
         ADMISSION(SourceFilterPacketsTest.class, FragmentPacketsTest.class),

@@ -293,7 +293,7 @@ public class AffinityPacketsTest {
     }
 
     private ServedPool withAffinity(ServedPool served, int... members) {
-        return served.with(served.tracking().orElseThrow().with(affinity(members)));
+        return served.with(served.tracking().with(affinity(members)));
     }
 
     private void prepareMembers() {

@@ -9,8 +9,10 @@ import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.net.Traffic.Ports;
+import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.testbed.TrackingFixture;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
@@ -23,12 +25,13 @@ class AmbiguityTest {
     private static List<Flow> flows(ServedListener... listeners) {
         SwitchIntent site = LabIntent.allUp(1);
         return Pipeline.flows(TestIntents.intent(
-                site.uplink(),
-                site.nextHops(),
-                site.segments(),
-                Arrays.asList(listeners),
-                site.pools(),
-                site.routers()));
+                        site.uplink(),
+                        site.nextHops(),
+                        site.segments(),
+                        Arrays.asList(listeners),
+                        site.pools(),
+                        site.routers())
+                .with(new Replication(TrackingFixture.TAG, List.of(), List.of(), false)));
     }
 
     private static ServedListener listener(int id, IpAddress vip, Traffic traffic) {
@@ -63,20 +66,11 @@ class AmbiguityTest {
                 .filter(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.UN_DNAT) && Cookie.object(flow.cookie()) == 1)
                 .map(Flow::toString)
                 .toList();
-        assertEquals(3, answers.size());
+        assertEquals(2, answers.size());
         for (String answer : answers) {
-            assertEquals(answer.contains("ct_mark=0x2"), answer.contains("10.99.0.20"), answer);
-            assertEquals(answer.contains("ct_mark=0x2"), answer.contains("set_field:81->tcp_src"), answer);
+            assertEquals(answer.contains("reg3=0x2"), answer.contains("10.99.0.20"), answer);
+            assertEquals(answer.contains("reg3=0x2"), answer.contains("set_field:81->tcp_src"), answer);
         }
-        List<Flow> first = flows.stream()
-                .filter(flow -> flow.key().table() == PipelineTable.MEMBER.id())
-                .filter(flow -> flow.key().toString().contains("reg3=0x1"))
-                .toList();
-        assertTrue(
-                !first.isEmpty()
-                        && first.stream()
-                                .allMatch(flow -> flow.instructions().contains(Pipeline.goTo(PipelineTable.TTL))),
-                "requests to the first are not looked up");
     }
 
     @Test

@@ -250,7 +250,6 @@ public class ConnectionTablePacketsTest {
                 pool.members(),
                 Optional.empty(),
                 SwitchIntent.PoolStatus.EMPTY,
-                Optional.empty(),
                 Forwarding.DIRECT,
                 pool.tracking());
         var rejecting = new ServedListener(

@@ -5,10 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.ConntrackZones;
-import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
@@ -40,8 +38,10 @@ class ConntrackZonesTest {
     private static final ConntrackZones UNCONFIGURED = new ConntrackZones.ByPoolId();
     private static final ConntrackZones HIGH = ConntrackZones.Range.parse("40000-59999");
     private static final SwitchIntent STEADY = DualStackFixture.intent();
-    private static final SwitchIntent DRAINING = PoolChanges.draining(STEADY, DatapathType.NETDEV, true);
-    private static final int POOL = STEADY.pools().getFirst().id();
+    private static final SwitchIntent DRAINING = PoolChanges.draining(STEADY);
+    private static final SwitchIntent LIMITED = DRAINING.withListeners(DRAINING.listeners().stream()
+            .map(listener -> listener.withConnectionRate(100))
+            .toList());
     /** UDP from 10.0.0.1:1 to 10.0.0.2:2, without a UDP checksum. */
     private static final String PACKET =
             "0200000000020200000000010800" + "4500001c00000000401166cf0a0000010a000002" + "0001000200080000";
@@ -69,23 +69,11 @@ class ConntrackZonesTest {
 
     @Test
     void nodeWithoutARangeKeepsTheReleasedZones() {
-        assertEquals(
-                List.of(7, 32_774, 65_533, 65_534, 65_535),
-                List.of(
-                        UNCONFIGURED.tcp(7),
-                        UNCONFIGURED.udp(7),
-                        UNCONFIGURED.announced(),
-                        UNCONFIGURED.opening(),
-                        UNCONFIGURED.established()));
+        assertEquals(List.of(65_534, 65_535), List.of(UNCONFIGURED.opening(), UNCONFIGURED.established()));
     }
 
     @Test
-    void everyPoolIdMapsBetweenTheSharedZonesOfTheRange() {
-        for (ConntrackZones zones : List.of(HIGH, new ConntrackZones.Range(65_435, 65_535))) {
-            for (int pool = 1; pool <= 65_535; pool++) {
-                assertTrue(zones.tcp(pool) > zones.established() && zones.udp(pool) < zones.admitted(), "pool " + pool);
-            }
-        }
+    void invalidRangesAreRejected() {
         for (String wrong : List.of("0-500", "500-100", "100-198", "60000-65536", "40000", "-1-500")) {
             assertThrows(IllegalArgumentException.class, () -> ConntrackZones.Range.parse(wrong), wrong);
         }
@@ -97,32 +85,32 @@ class ConntrackZonesTest {
         try (var ovs = new PrivateSwitch(directory)) {
             ovs.addDummyPorts(3, 6);
             try (var before = node(UNCONFIGURED)) {
-                PoolChanges.install(before, DRAINING);
+                PoolChanges.install(before, LIMITED);
             }
-            addEntry(ovs, POOL);
-            addEntry(ovs, HIGH.tcp(POOL));
+            addEntry(ovs, UNCONFIGURED.admitted());
+            addEntry(ovs, HIGH.admitted());
             try (var moved = node(HIGH)) {
-                PoolChanges.install(moved, DRAINING.with(HIGH));
+                PoolChanges.install(moved, LIMITED.with(HIGH));
                 List<Integer> used = Pattern.compile("zone=(\\d+)")
                         .matcher(ovs.ofctl("dump-flows"))
                         .results()
                         .map(zone -> Integer.valueOf(zone.group(1)))
                         .toList();
-                assertTrue(used.contains(HIGH.tcp(POOL)) && used.stream().allMatch(HIGH::contains), used::toString);
-                assertFalse(hasEntry(ovs, HIGH.tcp(POOL)), "a zone starts empty");
-                addEntry(ovs, HIGH.tcp(POOL));
-                assertEquals(Optional.of(1L), moved.trackedConnections().of(POOL, Protocol.TCP));
+                assertTrue(used.contains(HIGH.admitted()) && used.stream().allMatch(HIGH::contains), used::toString);
+                assertFalse(hasEntry(ovs, HIGH.admitted()), "a zone starts empty");
+                addEntry(ovs, HIGH.admitted());
+
                 PoolChanges.install(moved, STEADY.with(HIGH));
-                assertFalse(hasEntry(ovs, HIGH.tcp(POOL)), "a released zone is flushed");
+                assertFalse(hasEntry(ovs, HIGH.admitted()), "a released zone is flushed");
             }
-            assertTrue(hasEntry(ovs, POOL), "the zone with the pool's ID belongs to another user");
+            assertTrue(hasEntry(ovs, UNCONFIGURED.admitted()), "a zone outside the range belongs to another user");
         }
     }
 
     @Test
     @Tag("slow")
     void sharedZoneIsFlushedOnlyAfterItsLastUser() throws Exception {
-        int zone = HIGH.tcp(1);
+        int zone = HIGH.admitted();
         Flow first = tracking(1, zone);
         Flow second = tracking(2, zone);
         try (var ovs = new PrivateSwitch(directory);

@@ -151,7 +151,7 @@ public class DirectPacketsTest {
         List<Greeting> older = connect(client, family);
         assertEquals(Set.of("member1", "member2"), servers(older));
 
-        SwitchIntent draining = PoolChanges.draining(before, before.datapath(), false);
+        SwitchIntent draining = PoolChanges.draining(before);
         network.node(1).install(draining);
         assertEquals(Set.of("member2"), servers(connect(client, family)));
         assertAlive(client, older);
@@ -160,7 +160,8 @@ public class DirectPacketsTest {
         try {
             network.node(2)
                     .install(FlatFixture.intent(
-                            2, FlatFixture.ownership(2, 2, 2), draining.listeners(), draining.pools()));
+                                    2, FlatFixture.ownership(2, 2, 2), draining.listeners(), draining.pools())
+                            .withReplication(draining.replication()));
             network.node(2).announce(FlatFixture.vip(family));
             assertAlive(client, older);
         } finally {
@@ -201,8 +202,7 @@ public class DirectPacketsTest {
                         drained.table(),
                         full.members(),
                         Optional.of(full.table()),
-                        PoolStatus.EMPTY,
-                        Optional.empty())
+                        PoolStatus.EMPTY)
                 .with(Forwarding.DIRECT);
         List<ServedPool> pools = List.of(empty, FlatFixture.pool(8, Forwarding.DIRECT, family, PORT, 2));
         BiFunction<EmptyPolicy, Optional<Integer>, SwitchIntent> whenEmpty = (policy, fallback) -> FlatFixture.intent(

@@ -87,14 +87,7 @@ public class OwnedVipPacketsTest {
                 Optional.empty(),
                 false);
         var empty = new ServedPool(
-                POOL,
-                1,
-                pool.digest(),
-                pool.table(),
-                pool.members(),
-                Optional.empty(),
-                SwitchIntent.PoolStatus.EMPTY,
-                Optional.empty());
+                POOL, 1, pool.digest(), pool.table(), pool.members(), Optional.empty(), SwitchIntent.PoolStatus.EMPTY);
         return FlatFixture.intent(
                 node, FlatFixture.ownership(node, owner, revision), List.of(listener), List.of(empty));
     }

@@ -243,14 +243,7 @@ class PipelineDifferenceTest {
     private static ServedPool with(
             ServedPool pool, SlotTable table, Optional<SlotTable> failOpen, PoolStatus standing) {
         return new ServedPool(
-                pool.id(),
-                pool.generation() + 1,
-                table.digest(),
-                table,
-                pool.members(),
-                failOpen,
-                standing,
-                Optional.empty());
+                pool.id(), pool.generation() + 1, table.digest(), table, pool.members(), failOpen, standing);
     }
 
     private static ServedPool with(ServedPool pool, int who, ServedMember member) {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.SlotFunction;
-import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.InterfacePrefix;
@@ -16,7 +15,6 @@ import io.quorumlb.net.Traffic;
 import io.quorumlb.net.Tunnel;
 import io.quorumlb.net.TunnelType;
 import io.quorumlb.ovs.connection.ClientAffinity;
-import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
@@ -55,10 +53,7 @@ class PipelineDocumentTest {
     static final List<SwitchIntent> INTENTS = List.of(
             DualStackFixture.intent(),
             withoutNeighbours(DualStackFixture.intent()),
-            handingOver(DualStackFixture.intent(), DatapathType.NETDEV),
-            handingOver(DualStackFixture.intent(), DatapathType.SYSTEM),
-            remembering(Optional.of(PoolChanges.elders(first()))),
-            remembering(Optional.empty()),
+            remembering(),
             replicated(DatapathType.NETDEV),
             replicated(DatapathType.SYSTEM),
             withAffinity(Forwarding.NAT),
@@ -67,7 +62,6 @@ class PipelineDocumentTest {
             ownedVip(2),
             sharing(IpFamily.IPV4),
             sharing(IpFamily.IPV6),
-            sharingReplicated(),
             directAndLimited(),
             FragmentPacketsTest.enabled(directAndLimited()),
             FragmentPacketsTest.enabled(replicated(DatapathType.NETDEV)),
@@ -123,21 +117,6 @@ class PipelineDocumentTest {
                 .with(TrackingFixture.replication(2).withFilling(filling));
     }
 
-    private static SwitchIntent handingOver(SwitchIntent intent, DatapathType datapath) {
-        return new SwitchIntent(
-                intent.uplink(),
-                intent.nextHops(),
-                intent.segments(),
-                intent.listeners(),
-                intent.pools().stream()
-                        .map(pool ->
-                                pool.with(new Handover(Optional.of(pool.table()), new TreeSet<>(List.of(1)), true)))
-                        .toList(),
-                intent.routers(),
-                intent.slotFunction(),
-                datapath);
-    }
-
     /** Returns a node that fills its connection table, after a drain, a failure and a reduction of the slot count. */
     private static SwitchIntent replicated(DatapathType datapath) {
         ServedPool before = TrackingFixture.reweighted(
@@ -169,7 +148,7 @@ class PipelineDocumentTest {
                         1,
                         List.of(TestIntents.listener(
                                 1, 7, FlatFixture.vip(IpFamily.IPV4), Traffic.port(Protocol.TCP, 80))),
-                        List.of(after.with(after.tracking().orElseThrow().with(affinity))))
+                        List.of(after.with(after.tracking().with(affinity))))
                 .with(TrackingFixture.replication(1));
     }
 
@@ -186,12 +165,7 @@ class PipelineDocumentTest {
                         Traffic.port(transport, 80)));
             }
         }
-        return TwoNodes.intent(family, 1, pool, listeners);
-    }
-
-    private static SwitchIntent sharingReplicated() {
-        SwitchIntent intent = sharing(IpFamily.IPV4);
-        return intent.with(intent.listeners(), List.of(intent.pools().getFirst().with(PoolTracking.IDLE)))
+        return TwoNodes.intent(family, 1, pool, listeners)
                 .with(TwoNodes.replication(1).withFilling(true));
     }
 
@@ -272,11 +246,11 @@ class PipelineDocumentTest {
         return DualStackFixture.intent().pools().getFirst();
     }
 
-    /** Returns an intent whose first pool has a drained member and tracks UDP flows at all times. */
-    private static SwitchIntent remembering(Optional<SlotTable> previousOwners) {
-        return PoolChanges.site(
+    /** Returns an intent whose pools have a drained member and track UDP flows at all times. */
+    private static SwitchIntent remembering() {
+        return PoolChanges.draining(PoolChanges.site(
                 SlotFunction.MULTIPATH,
-                PoolChanges.drained(first()).with(new Handover(previousOwners, new TreeSet<>(), false)),
+                first(),
                 listener -> new ServedListener(
                         listener.id(),
                         listener.poolId(),
@@ -285,7 +259,7 @@ class PipelineDocumentTest {
                         listener.hash(),
                         listener.whenEmpty(),
                         listener.fallback(),
-                        listener.matchesUdp()));
+                        true)));
     }
 
     private static SwitchIntent withoutNeighbours(SwitchIntent intent) {

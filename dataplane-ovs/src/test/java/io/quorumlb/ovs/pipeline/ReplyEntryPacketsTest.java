@@ -296,20 +296,6 @@ public class ReplyEntryPacketsTest {
     }
 
     @Test
-    void connectionsOfTheLevelOneFlowsSurviveAndAreAdopted() throws Exception {
-        install(node -> TwoNodes.intent(family, node, pool(), listeners(1, 2)));
-        open("tcp", 1, freshPorts());
-        open("tcp", 2, freshPorts());
-        serve(listeners(1, 2), idle(pool()));
-        pushTo(1, 2);
-        await(() -> entries(2).stream()
-                        .filter(entry -> entry.is(ConnectionEntry.ESTABLISHED))
-                        .count()
-                == 2 * COUNT);
-        talk(1, 2);
-    }
-
-    @Test
     void statelessConnectionsBelongToTheListenerThatCameFirst() throws Exception {
         serve(listeners(2), idle(pool()));
         open("tcp", 2, freshPorts());
@@ -398,7 +384,7 @@ public class ReplyEntryPacketsTest {
 
     /** Returns a pool that the TCP listeners of these VIPs reached in this order. */
     private static ServedPool ordered(ServedPool pool, Integer... vips) {
-        return pool.with(pool.tracking().orElseThrow().withListenerOrder(List.of(vips)));
+        return pool.with(pool.tracking().withListenerOrder(List.of(vips)));
     }
 
     private IpAddress vip(int number) {

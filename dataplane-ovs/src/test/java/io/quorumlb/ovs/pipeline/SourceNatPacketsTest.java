@@ -281,7 +281,6 @@ public class SourceNatPacketsTest {
                 full.members(),
                 Optional.of(full.table()),
                 PoolStatus.EMPTY,
-                full.handover(),
                 Forwarding.SOURCE_NAT,
                 full.tracking());
         ServedPool fallback = FlatFixture.pool(8, Forwarding.SOURCE_NAT, family, PORT, 3);

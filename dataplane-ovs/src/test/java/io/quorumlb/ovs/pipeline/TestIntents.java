@@ -60,14 +60,7 @@ public final class TestIntents {
     /** Returns a pool whose listeners use its slots, and need no others. */
     public static ServedPool pool(int id, long generation, Digest digest, SlotTable table, List<ServedMember> members) {
         return new ServedPool(
-                id,
-                generation,
-                digest,
-                table,
-                members,
-                Optional.empty(),
-                SwitchIntent.PoolStatus.SERVING,
-                Optional.empty());
+                id, generation, digest, table, members, Optional.empty(), SwitchIntent.PoolStatus.SERVING);
     }
 
     /** Returns the flows with the port range of source NAT, which is too large to fill in a test, set to one port. */

@@ -140,8 +140,7 @@ public class TrackingTraceTest {
         ServedPool drain = handingOver(1, first, reweighted(first, 256, 0, 10));
         var affinity = new ClientAffinity(Duration.ofMinutes(5), new TreeSet<>(List.of(1, 2)));
         SwitchIntent before = intent(first.with(PoolTracking.IDLE.with(affinity)));
-        var kept = new Case(
-                "affinity", intent(drain.with(drain.tracking().orElseThrow().with(affinity))), 1, 1);
+        var kept = new Case("affinity", intent(drain.with(drain.tracking().with(affinity))), 1, 1);
         Tuple packet = kept.packets().getFirst();
         var bridge = new OvsBridge(directory, PrivateSwitch.BRIDGE, LIMIT, LIMIT);
         try (var ovs = new PrivateSwitch(directory);
@@ -185,7 +184,6 @@ public class TrackingTraceTest {
                 pool.members(),
                 Optional.empty(),
                 PoolStatus.EMPTY,
-                Optional.empty(),
                 Forwarding.NAT,
                 pool.tracking());
     }

@@ -100,7 +100,6 @@ public final class EmptyPoolFixture {
                 table,
                 pool.members(),
                 opens ? Optional.of(pool.table()) : Optional.empty(),
-                standing,
-                Optional.empty());
+                standing);
     }
 }

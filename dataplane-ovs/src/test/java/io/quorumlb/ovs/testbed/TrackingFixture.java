@@ -43,12 +43,10 @@ public final class TrackingFixture {
         return new Replication(TAG, peers, peers, false);
     }
 
-    /** Returns the intent of one of three nodes. Pools without a handover are idle. */
+    /** Returns the intent of one of three nodes.  */
     public static SwitchIntent intent(int node, List<ServedListener> listeners, List<ServedPool> pools) {
-        List<ServedPool> tracked = pools.stream()
-                .map(pool -> pool.with(pool.tracking().orElse(PoolTracking.IDLE)))
-                .toList();
-        return FlatFixture.intent(node, listeners, tracked).with(replication(node));
+
+        return FlatFixture.intent(node, listeners, pools).with(replication(node));
     }
 
     /** Returns the entries of all parts of a connection table. */
@@ -97,7 +95,7 @@ public final class TrackingFixture {
 
     /** Returns a pool in whose tracked slots a UDP flow without an entry counts as old. */
     public static ServedPool learning(ServedPool pool) {
-        PoolTracking tracking = pool.tracking().orElseThrow();
+        PoolTracking tracking = pool.tracking();
         SortedSet<Integer> slots = new TreeSet<>();
         IntStream.range(0, pool.hashedSlots())
                 .filter(slot -> tracking.previousOwner(slot) != SlotTable.NO_OWNER)
@@ -108,7 +106,7 @@ public final class TrackingFixture {
 
     /** Returns a pool that has lost members, by their IDs. */
     public static ServedPool losing(ServedPool pool, List<Integer> tcp, List<Integer> udp) {
-        PoolTracking tracking = pool.tracking().orElseThrow();
+        PoolTracking tracking = pool.tracking();
         return pool.with(new PoolTracking(
                 tracking.epoch(),
                 tracking.previousOwners(),

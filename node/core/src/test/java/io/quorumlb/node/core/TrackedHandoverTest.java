@@ -77,7 +77,7 @@ class TrackedHandoverTest {
                 .state()
                 .intent()
                 .flatMap(intent -> intent.pool(WEB))
-                .flatMap(ServedPool::tracking)
+                .map(ServedPool::tracking)
                 .orElseThrow();
     }
 

@@ -21,8 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
@@ -44,7 +42,7 @@ public final class TrackingCostBench {
 
     private enum Variant {
         UNTRACKED,
-        LEVEL_1_HANDOVER,
+
         CONNECTION_TABLE
     }
 
@@ -127,7 +125,7 @@ public final class TrackingCostBench {
         ServedPool after = TrackingFixture.reweighted(before, SLOTS, 0, 10);
         ServedPool pool = switch (variant) {
             case UNTRACKED -> after;
-            case LEVEL_1_HANDOVER -> after.with(new Handover(Optional.of(before.table()), new TreeSet<>(), false));
+
             case CONNECTION_TABLE -> TrackingFixture.handingOver(runs, before, after);
         };
         SwitchIntent intent = FlatFixture.intent(

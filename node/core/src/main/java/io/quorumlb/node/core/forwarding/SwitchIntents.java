@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
@@ -11,9 +10,6 @@ import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.pool.ListenerWayChange.Held;
 import io.quorumlb.consensus.pool.PoolGeneration;
-import io.quorumlb.consensus.pool.PoolSettings;
-import io.quorumlb.consensus.pool.PreviousOwners;
-import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -32,7 +28,6 @@ import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
-import io.quorumlb.ovs.pipeline.Handover;
 import io.quorumlb.ovs.pipeline.Port;
 import io.quorumlb.ovs.pipeline.ReadBack;
 import io.quorumlb.ovs.pipeline.SegmentPort;
@@ -147,16 +142,14 @@ public final class SwitchIntents {
             SortedMap<Integer, MacAddress> installedMacs) {
         PoolGeneration generation = table.generation();
         SortedMap<Integer, TableMember> deleted = table.deleted();
-        List<TableMember> retired = generation.members().stream()
-                .filter(member -> !deleted.containsKey(member.id()) && isRetired(step, member))
-                .toList();
+
         List<ServedMember> members = Stream.concat(
                         generation.members().stream()
                                 .filter(member -> !deleted.containsKey(member.id()) && !isRetired(step, member)),
                         deleted.values().stream())
                 .map(member -> member(step, member, before, installedMacs))
                 .toList();
-        boolean tracked = step.log.cluster().usesConnectionTable(generation.poolId());
+
         return new ServedPool(
                 generation.poolId(),
                 generation.number(),
@@ -165,32 +158,8 @@ public final class SwitchIntents {
                 members,
                 FailOpenTable.table(step.log.cluster(), generation, before),
                 step.log.cluster().empty(generation.poolId()) ? PoolStatus.EMPTY : PoolStatus.SERVING,
-                tracked ? Optional.empty() : Optional.of(handover(table, retired)),
                 step.log.cluster().model().forwardingOf(generation.poolId()),
-                tracked ? Optional.of(TrackingIntents.pool(step.log.cluster(), generation)) : Optional.empty());
-    }
-
-    /**
-     * A member that was drained when the generation was committed, and deleted since, keeps no connections: the current
-     * slot owners reset them.
-     */
-    private static Handover handover(BuiltTable table, List<TableMember> retired) {
-        SortedMap<Integer, PoolSettings.MemberSettings> settings =
-                table.generation().settings().members();
-        SortedSet<Integer> since = new TreeSet<>();
-        for (TableMember member : retired) {
-            PoolSettings.MemberSettings then = settings.get(member.id());
-            if (then != null && then.admin() != AdminState.RETIRED) {
-                since.add(member.id());
-            }
-        }
-        Handover handover = handover(table.previousOwners());
-        return since.isEmpty() ? handover : handover.without(since, table.table());
-    }
-
-    private static Handover handover(PreviousOwners previousOwners) {
-        return new Handover(
-                previousOwners.table(), previousOwners.lost(), previousOwners.remembered() == Remembered.NOTHING);
+                TrackingIntents.pool(step.log.cluster(), generation));
     }
 
     /**

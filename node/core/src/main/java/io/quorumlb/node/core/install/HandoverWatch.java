@@ -125,7 +125,7 @@ public final class HandoverWatch {
                         .comparison()
                         .verifiedPool(pool)
                         .filter(served -> served.generation() == generation)
-                        .flatMap(ServedPool::tracking)
+                        .map(ServedPool::tracking)
                         .filter(tracking -> tracking.epoch() == handover.epoch()
                                 && tracking.previousOwners().equals(handover.previousOwners()))
                         .isPresent();

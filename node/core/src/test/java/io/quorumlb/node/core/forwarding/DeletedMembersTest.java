@@ -46,14 +46,7 @@ class DeletedMembersTest {
     private static ServedPool pool(int id, ServedMember... members) {
         SlotTable table = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V1, id, 1024, List.of()));
         return new ServedPool(
-                id,
-                1,
-                table.digest(),
-                table,
-                List.of(members),
-                Optional.empty(),
-                SwitchIntent.PoolStatus.SERVING,
-                Optional.empty());
+                id, 1, table.digest(), table, List.of(members), Optional.empty(), SwitchIntent.PoolStatus.SERVING);
     }
 
     private static ServedMember member(int id, String key) {
