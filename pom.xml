@@ -85,6 +85,7 @@
     <lab.groups>cluster</lab.groups>
     <tests.parallel>true</tests.parallel>
     <tests.timeout>600 s</tests.timeout>
+    <tests.allSeeds>false</tests.allSeeds>
   </properties>
 
   <dependencyManagement>
@@ -419,6 +420,7 @@
             <!-- One JVM per module, with test classes in parallel: a second JVM would load and compile the same code again. -->
             <forkCount>1</forkCount>
             <systemPropertyVariables>
+              <tests.allSeeds>${tests.allSeeds}</tests.allSeeds>
               <!-- Only ends hung tests. Many tests compute for seconds and get a quarter of a CPU or less. -->
               <junit.jupiter.execution.timeout.default>${tests.timeout}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.parallel.enabled>${tests.parallel}</junit.jupiter.execution.parallel.enabled>
@@ -536,10 +538,11 @@
       </build>
     </profile>
     <profile>
-      <!-- Only the tests tagged "long", one class at a time. -->
+      <!-- The tests tagged "long", and all seeds of each @SeededTest, one class at a time. -->
       <id>long</id>
       <properties>
-        <tests.included>long</tests.included>
+        <tests.included>long | seeded</tests.included>
+        <tests.allSeeds>true</tests.allSeeds>
         <tests.excluded>none</tests.excluded>
         <lab.groups>cluster &amp; long</lab.groups>
         <tests.parallel>false</tests.parallel>

@@ -25,6 +25,7 @@ import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -33,23 +34,15 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the invariants after every command of random sequences. */
 @Tag("slow")
 class InvariantsTest {
     private static final int COMMANDS = 500;
 
-    private static LongStream seeds() {
-        return LongStream.range(0, 50);
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(50)
     void holdAfterEveryCommand(long seed) {
         RandomCommands source = new RandomCommands(seed);
         ClusterState state = ClusterState.empty();

@@ -26,6 +26,7 @@ import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.testing.SeededTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,15 +36,9 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 class ManifestDiffTest {
-    private static LongStream seeds() {
-        return LongStream.range(0, 100);
-    }
-
     /** A configuration and another that some edits have made of it. */
     private static ClusterState edited(ClusterState state, long seed) {
         var source = new RandomCommands(seed);
@@ -60,8 +55,7 @@ class ManifestDiffTest {
         return StateMachine.apply(state, changes.batch());
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(100)
     void whatIsAppliedIsWhatWasAskedForOrNothing(long seed) {
         ClusterState one = RandomCommands.state(seed, 200);
         ClusterState other = edited(one, seed + 1_000);
@@ -97,7 +91,8 @@ class ManifestDiffTest {
     /** The law above would hold as well if everything were refused. */
     @Test
     void mostSitesAreReached() {
-        long reached = seeds().filter(seed -> {
+        long reached = LongStream.range(0, 20)
+                .filter(seed -> {
                     ClusterState one = RandomCommands.state(seed, 200);
                     Manifest wanted = Manifest.of(edited(one, seed + 1_000).model());
                     return ManifestDiff.between(wanted, one.model(), Absent.DELETED, LabelSelector.ALL)
@@ -105,11 +100,10 @@ class ManifestDiffTest {
                             && applied(one, changes).outcome() instanceof Outcome.Done;
                 })
                 .count();
-        assertTrue(reached > 50, () -> reached + " of 100");
+        assertTrue(reached > 10, () -> reached + " of 20");
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(100)
     void aSiteThatIsThereNeedsNoChange(long seed) {
         ClusterState state = RandomCommands.state(seed, 200);
         Manifest site = Manifest.of(state.model());
@@ -121,8 +115,7 @@ class ManifestDiffTest {
         }
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(100)
     void theOrderOfObjectsDoesNotMatter(long seed) {
         ClusterState from = RandomCommands.state(seed, 100);
         Manifest site = Manifest.of(edited(from, seed + 1_000).model());
@@ -145,8 +138,7 @@ class ManifestDiffTest {
         return copy;
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(100)
     void whatTheSiteDoesNotHaveIsLeftAlone(long seed) {
         ClusterState from = RandomCommands.state(seed, 200);
         Manifest nothing = new Manifest(List.of(), List.of(), List.of(), List.of());

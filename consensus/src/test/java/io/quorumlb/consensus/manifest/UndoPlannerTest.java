@@ -27,6 +27,7 @@ import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.testing.SeededTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,22 +35,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 class UndoPlannerTest {
     private static final int COMMANDS = 300;
 
     private ClusterState state = ClusterState.empty();
-
-    private static LongStream seeds() {
-        return LongStream.range(0, 50);
-    }
 
     /** What operators have asked of objects, without ids and revisions; a site has no ceilings. */
     private record Asked(Manifest site, SortedMap<String, Integer> ceilings) {
@@ -123,15 +117,13 @@ class UndoPlannerTest {
         };
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(50)
     void theLastChangeUndoneGivesTheConfigurationBefore(long seed) {
         Tally tally = undoEach(seed);
         assertTrue(tally.undone() > tally.made() / 2, () -> "the law would hold if nothing were undone: " + tally);
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(50)
     void everyConfigurationThatIsKeptIsFoundAgain(long seed) {
         var source = new RandomCommands(seed);
         ClusterState now = StateMachine.apply(ClusterState.empty(), new Command.SetFeatureLevel(1))

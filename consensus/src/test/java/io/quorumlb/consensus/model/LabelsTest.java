@@ -4,16 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.testing.SeededTest;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LabelsTest {
@@ -134,13 +133,8 @@ class LabelsTest {
         assertEquals("selector has 1025 characters, at most 1024 are allowed", message);
     }
 
-    private static LongStream seeds() {
-        return LongStream.range(0, 50);
-    }
-
     /** What is said of each term, said of all at once, and the opposite of each term. */
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(50)
     void termsAreJoinedByAndAndHaveOpposites(long seed) {
         var random = new SplittableRandom(seed);
         var values = new TreeMap<String, String>();

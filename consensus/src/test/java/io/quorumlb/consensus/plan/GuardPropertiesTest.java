@@ -12,14 +12,12 @@ import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.testing.SeededTest;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Plans sequences of random views and configurations. */
 @Tag("slow")
@@ -27,12 +25,7 @@ class GuardPropertiesTest {
     private static final int MEMBERS = 6;
     private static final int STEPS_MAX = 5;
 
-    private static LongStream seeds() {
-        return LongStream.range(0, 60);
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(60)
     void whateverIsSeenAndAskedFor(long seed) {
         var random = new SplittableRandom(seed);
         PoolFixture pool = PoolFixture.up(MEMBERS);

@@ -24,6 +24,7 @@ import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.consensus.wire.StateDigest;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.testing.Await;
+import io.quorumlb.testing.SeededTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,6 @@ import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,10 +49,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ClusterBootstrapTest {
     @TempDir
     private Path directory;
-
-    private static LongStream seeds() {
-        return LongStream.range(0, 30);
-    }
 
     private static List<ReleasedState> formats() {
         return ReleasedState.all();
@@ -76,8 +72,7 @@ class ClusterBootstrapTest {
                 LogStart.FOUND);
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(30)
     void aBackupHoldsEveryState(long seed) throws IOException {
         ClusterState state = RandomCommands.state(seed, 300);
         BackupFile again = BackupFile.read(backup(state, 7).write(Optional.empty()), Optional.empty());

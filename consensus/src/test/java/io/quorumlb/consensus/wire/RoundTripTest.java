@@ -20,25 +20,18 @@ import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.proto.v1.ClusterSnapshot;
+import io.quorumlb.testing.SeededTest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 class RoundTripTest {
-    private static LongStream seeds() {
-        return LongStream.range(0, 20);
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(20)
     void commandsAndOutcomesComeBackEqual(long seed) {
         RandomCommands source = new RandomCommands(seed);
         ClusterState state = ClusterState.empty();
@@ -86,8 +79,7 @@ class RoundTripTest {
                 ModelCodec.fromWire(listener));
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(20)
     void snapshotsComeBackEqual(long seed) throws Exception {
         ClusterState state = RandomCommands.state(seed, 400);
         byte[] bytes = SnapshotCodec.toWire(state).toByteArray();
@@ -99,8 +91,7 @@ class RoundTripTest {
                 "a node that is only as new as the cluster's level could not read the snapshot whole");
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(20)
     void objectsComeBackEqualButForTheIdsThatNamesStandFor(long seed) {
         var model = RandomCommands.state(seed, 400).model();
         model.segments().values().forEach(it -> assertEquals(it, ModelCodec.fromWire(ModelCodec.toWire(it))));

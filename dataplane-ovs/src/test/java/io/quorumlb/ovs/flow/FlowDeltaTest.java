@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -13,18 +14,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 class FlowDeltaTest {
-    static LongStream seeds() {
-        return LongStream.range(0, 200);
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(200)
     void turnsInstalledIntoDesiredWithTheFewestChanges(long seed) {
         var random = new Random(seed);
         SortedMap<FlowKey, Flow> installed = randomFlows(random);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.quorumlb.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -11,21 +12,13 @@ import java.util.NoSuchElementException;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares {@link FlowMap} with a tree map. */
 class FlowMapTest {
     private static final int SLOTS = 40;
 
-    static LongStream seeds() {
-        return LongStream.range(0, 200);
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(200)
     void isAsATreeMap(long seed) {
         var random = new Random(seed);
         SortedMap<FlowKey, Integer> tree = random(random);
@@ -55,8 +48,7 @@ class FlowMapTest {
         }
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(200)
     void sortsWhatKnowsItsKey(long seed) {
         var random = new Random(seed);
         SortedMap<FlowKey, Flow> tree = new TreeMap<>();

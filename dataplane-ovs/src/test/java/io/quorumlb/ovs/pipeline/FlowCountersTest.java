@@ -15,6 +15,7 @@ import io.quorumlb.ovs.flow.InstalledMeter;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.testbed.DualStackFixture;
+import io.quorumlb.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,11 +26,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 class FlowCountersTest {
@@ -188,16 +186,11 @@ class FlowCountersTest {
         assertTrue(counted.contains(new FlowCounterKey.Echoed()), counted::toString);
     }
 
-    private static LongStream seeds() {
-        return LongStream.range(0, 200);
-    }
-
     /**
      * Random lives of rows against a reference that knows each row's identity: the totals never go back, are never more
      * than what was counted, and exactly what the readings could show.
      */
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(200)
     void totalsAreWhatTheReadingsCouldShow(long seed) {
         var life = new Life(new Random(seed));
         for (int step = 0; step < 300; step++) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("simulation")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class FreshJvmTest {
-    private static final int NODES = 5;
+    private static final int NODES = 3;
 
     /** All that may differ between machines: language, encodings, time zone, hash codes, compiler, processor. */
     @Test

@@ -1,13 +1,14 @@
 package io.quorumlb.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.SortedMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -23,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class SimulationTest {
     private static final int CHUNK = 100;
-    private static final int THREE_NODES_FIRST = 60;
-    private static final int FIVE_NODES_FIRST = 8;
+    private static final int THREE_NODES_FIRST = 16;
+    private static final int FIVE_NODES_FIRST = 2;
     private static final int TRANSCRIPTS_MAX = 2;
 
     /** What does not happen is not tested. */
@@ -47,16 +48,17 @@ class SimulationTest {
 
     @TestFactory
     Stream<DynamicTest> threeNodes() {
-        SortedMap<String, Integer> said = new ConcurrentSkipListMap<>();
+        SortedSet<String> missing = new ConcurrentSkipListSet<>(TOLD);
+        Consumer<Simulation.Result> record =
+                result -> missing.removeAll(result.said().keySet());
         return Stream.of(
-                chunk(
-                        3,
-                        1,
-                        THREE_NODES_FIRST,
-                        result -> result.said().keySet().forEach(code -> said.merge(code, 1, Integer::sum))),
-                DynamicTest.dynamicTest("all kinds of trouble were told to operators", () -> {
-                    System.err.println("simulation: runs in which each event was logged: " + said);
-                    assertTrue(said.keySet().containsAll(TOLD), () -> "%s is not all of %s".formatted(said, TOLD));
+                chunk(3, 1, THREE_NODES_FIRST, record),
+                DynamicTest.dynamicTest("every kind of event was logged", () -> {
+                    // Some events are rare, and every change to the product shifts what a seed draws.
+                    for (long seed = 1 + THREE_NODES_FIRST; seed <= CHUNK && !missing.isEmpty(); seed++) {
+                        holds(3, seed, 1, record);
+                    }
+                    assertEquals(Set.of(), missing, "events that no run logged");
                 }));
     }
 

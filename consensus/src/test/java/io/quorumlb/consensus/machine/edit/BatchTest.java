@@ -34,6 +34,7 @@ import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.testing.SeededTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,11 +42,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 class BatchTest {
@@ -284,10 +282,6 @@ class BatchTest {
         return plain.stamped(Model.empty(), 0);
     }
 
-    private static LongStream seeds() {
-        return LongStream.range(0, 200);
-    }
-
     private static boolean follows(ClusterState state) {
         return state.model().pools().values().stream()
                 .anyMatch(pool -> pool.follow().isPresent());
@@ -304,8 +298,7 @@ class BatchTest {
     }
 
     /** What edits do one after another, if none is refused, they do as one; but for the revisions. */
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(200)
     void equalsItsPartsOneAfterAnother(long seed) {
         ClusterState start = freed(RandomCommands.state(seed, 150));
         var source = new RandomCommands(seed + 1_000);

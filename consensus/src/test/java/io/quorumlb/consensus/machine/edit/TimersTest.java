@@ -31,17 +31,16 @@ import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotTable;
+import io.quorumlb.testing.SeededTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Member timers fire when the replicated clock reaches them, and not earlier. */
 class TimersTest {
@@ -318,13 +317,8 @@ class TimersTest {
         assertEquals(Timers.none(), state.timers(), "the deadline has passed all the same");
     }
 
-    private static LongStream seeds() {
-        return LongStream.range(0, 20);
-    }
-
     /** However often time is asked to pass on the way, the end is the same. */
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(20)
     void theWayDoesNotMatter(long seed) {
         ClusterState start = RandomCommands.state(seed, 400);
         long clock = start.requests().clockMillis();

@@ -20,17 +20,15 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.testing.SeededTest;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replaying all changes in order reproduces the cluster state. */
 @Tag("slow")
@@ -153,12 +151,7 @@ class ClusterChangesTest {
         }
     }
 
-    private static LongStream seeds() {
-        return LongStream.range(0, 30);
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(30)
     void replayedChangesReproduceTheState(long seed) {
         RandomCommands source = new RandomCommands(seed);
         ClusterState state = ClusterState.empty();
@@ -171,8 +164,7 @@ class ClusterChangesTest {
         }
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(30)
     void changesAcrossManyEntriesReproduceTheModel(long seed) {
         ClusterState state = RandomCommands.state(seed, COMMANDS);
         var follower = new Follower();
@@ -200,8 +192,7 @@ class ClusterChangesTest {
                 state.empty(id));
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(30)
     void unchangedPoolsAreNotListed(long seed) {
         RandomCommands source = new RandomCommands(seed);
         ClusterState state = ClusterState.empty();

@@ -18,24 +18,18 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.wire.OriginCodec;
+import io.quorumlb.testing.SeededTest;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 class ObjectRevisionTest {
     private ClusterState state = RandomCommands.populatedState();
-
-    private static LongStream seeds() {
-        return LongStream.range(0, 30);
-    }
 
     private static SortedMap<String, ConfigObject> objects(Model model) {
         SortedMap<String, ConfigObject> objects = new TreeMap<>();
@@ -49,8 +43,7 @@ class ObjectRevisionTest {
     }
 
     /** What an entry has changed says its revision; all else says what it has said before. */
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(30)
     void anObjectSaysWhichRevisionChangedItLast(long seed) {
         var source = new RandomCommands(seed);
         ClusterState before = ClusterState.empty();

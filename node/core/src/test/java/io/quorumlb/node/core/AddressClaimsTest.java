@@ -16,6 +16,7 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.packet.NeighbourEntry;
 import io.quorumlb.ovs.packet.NeighbourUpdate;
 import io.quorumlb.ovs.packet.NeighbourUpdate.Origin;
+import io.quorumlb.testing.SeededTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,8 +25,6 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 class AddressClaimsTest {
@@ -225,13 +224,8 @@ class AddressClaimsTest {
         assertEquals(Duration.ofSeconds(20), NeighbourResolution.period(10_000));
     }
 
-    static LongStream seeds() {
-        return LongStream.range(0, 40);
-    }
-
     /** Whatever is said: an address is never lost, is one that was said, and is the station's that alone answers. */
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(40)
     void theOneThatAloneAnswersIsFound(long seed) {
         var random = new Random(seed);
         for (int round = 0; round < 15; round++) {

@@ -22,25 +22,19 @@ import io.quorumlb.proto.v1.GossipRequest;
 import io.quorumlb.proto.v1.GossipStamp;
 import io.quorumlb.proto.v1.Health;
 import io.quorumlb.proto.v1.ObservationRecord;
+import io.quorumlb.testing.SeededTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 class GossipCodecTest {
     private static final NodeId N1 = new NodeId("n1");
     private static final Caller CALLER =
             Caller.newBuilder().setClusterId("site").setNode("n2").build();
-
-    static LongStream seeds() {
-        return LongStream.range(0, 300);
-    }
 
     private static List<GossipMessage> sent(GossipMessage message, int bytesMax) {
         return GossipParts.of(message, bytesMax).stream()
@@ -55,8 +49,7 @@ class GossipCodecTest {
                 .toList();
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(300)
     void everyMessageComesBackEqual(long seed) throws InvalidProtocolBufferException {
         GossipMessage original = GossipMessages.any(new Random(seed));
         List<GossipParts.Part> parts = GossipParts.of(original);
@@ -65,8 +58,7 @@ class GossipCodecTest {
         assertEquals(original, GossipCodec.fromWire(GossipRequest.parseFrom(bytes)));
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(300)
     void partsLeadFromTheBaseToTheVersionInOrder(long seed) {
         GossipMessage original = GossipMessages.any(new Random(seed));
         List<GossipMessage> parts = sent(original, 700);

@@ -9,21 +9,14 @@ import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.proto.v1.PeerAge;
 import io.quorumlb.proto.v1.PoolReport;
 import io.quorumlb.proto.v1.RaftRole;
+import io.quorumlb.testing.SeededTest;
 import java.time.Duration;
 import java.util.Random;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 class ReportCodecTest {
-    static LongStream seeds() {
-        return LongStream.range(0, 200);
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(200)
     void everyReportComesBackEqual(long seed) throws InvalidProtocolBufferException {
         NodeReport original = GossipMessages.report(new Random(seed));
         byte[] bytes = ReportCodec.toWire(original).toByteArray();

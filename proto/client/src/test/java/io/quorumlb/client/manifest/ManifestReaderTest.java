@@ -11,18 +11,17 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.testing.SeededTest;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ManifestReaderTest {
@@ -155,13 +154,8 @@ class ManifestReaderTest {
         }
     }
 
-    private static LongStream seeds() {
-        return LongStream.range(0, 50);
-    }
-
     /** What is written is read back, as YAML and as the JSON that protobuf itself writes. */
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(50)
     void writtenManifestReadsBack(long seed) throws InvalidProtocolBufferException {
         // Through bytes, so that a key is in a map once.
         Site site = Site.parseFrom(random(Site.newBuilder(), new Random(seed)).toByteArray());

@@ -2,14 +2,13 @@ package io.quorumlb.client.manifest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlb.testing.SeededTest;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -21,10 +20,6 @@ class YamlTextTest {
     private static final List<String> PARTS = List.of(
             "0", "1", "7", "9", "59", "60", "2026", "-", "+", ".", ":", "_", ",", "e", "E", "x", "b", "o", "n", "y",
             "No", "on", "OFF", "~", "=", "<<", "inf", "NaN", "null", "T", "Z", " ", "#", "a");
-
-    private static LongStream seeds() {
-        return LongStream.range(0, 3_000);
-    }
 
     private static Object readBy11(String text) {
         return new Yaml(new SafeConstructor(new LoaderOptions())).load(text);
@@ -63,8 +58,7 @@ class YamlTextTest {
         staysText(text);
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(3_000)
     void randomStringsReadBackAsStrings(long seed) {
         var random = new Random(seed);
         var text = new StringBuilder();

@@ -4,28 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.gossip.state.GossipState;
+import io.quorumlb.testing.SeededTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** All nodes converge on the same records after any loss, duplication, reordering, partition, pause or restart. */
 @Tag("slow")
 class GossipConvergenceTest {
     private static final Duration TROUBLE = Duration.ofSeconds(15);
     private static final Duration ASK_AGAIN = Duration.ofMillis(200);
-
-    static LongStream seeds() {
-        return LongStream.range(0, 15);
-    }
-
-    static LongStream moreSeeds() {
-        return LongStream.range(15, 150);
-    }
 
     private static void run(GossipCluster world, Duration end, List<String> wrong) {
         while (world.time().compareTo(end) < 0) {
@@ -36,15 +26,7 @@ class GossipConvergenceTest {
         }
     }
 
-    @Tag("long")
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("moreSeeds")
-    void convergesWithMoreSeeds(long seed) {
-        convergesAfterAnyTrouble(seed);
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(150)
     void convergesAfterAnyTrouble(long seed) {
         var dice = new Random(seed);
         int size = 2 + dice.nextInt(4);

@@ -6,6 +6,7 @@ import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.Suspicion;
 import io.quorumlb.node.core.ClusterFixture;
+import io.quorumlb.testing.SeededTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,19 +15,11 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 class RecordEntriesTest {
-    static LongStream seeds() {
-        return LongStream.range(0, 100);
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @SeededTest(100)
     void holdsWhatASortedMapHoldsAndEarlierOnesStayAsTheyWere(long seed) {
         var random = new Random(seed);
         RecordEntries entries = RecordEntries.NONE;
