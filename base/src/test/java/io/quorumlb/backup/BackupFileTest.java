@@ -45,7 +45,7 @@ class BackupFileTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void comesBackAsItWas(int seed) throws BackupException {
+    void backupRoundTrips(int seed) throws BackupException {
         BackupFile backup = BackupFile.of(HEADER, state(seed));
         BackupFile again = read(backup.write(Optional.empty()));
         assertEquals(HEADER, again.header());
@@ -55,7 +55,7 @@ class BackupFileTest {
     }
 
     @Test
-    void saysWhatItIsToWhoeverLooksIntoIt() {
+    void headerIdentifiesTheFileAsABackup() {
         String text = new String(BackupFile.of(HEADER, state(1)).write(Optional.empty()), StandardCharsets.ISO_8859_1);
         assertTrue(text.startsWith("""
                         quorumlb backup, format 1
@@ -73,7 +73,7 @@ class BackupFileTest {
     /** However a file is bent, or where it is cut: one sentence says so, and nothing is taken of it. */
     @ParameterizedTest
     @MethodSource("seeds")
-    void aBentOrCutOneIsRefused(int seed) {
+    void corruptOrTruncatedBackupIsRejected(int seed) {
         byte[] good = BackupFile.of(HEADER, state(seed)).write(Optional.empty());
         var random = new Random(seed);
         byte[] bent = good.clone();
@@ -89,7 +89,7 @@ class BackupFileTest {
     }
 
     @Test
-    void aNewerFormatIsRefusedByItsNumber() {
+    void newerFormatIsRejectedWithItsNumber() {
         byte[] newer = "quorumlb backup, format 7\nanything\n".getBytes(StandardCharsets.UTF_8);
         assertEquals(
                 "was written by a newer version, in format 7; this version reads formats up to 1: use the version that wrote it,"
@@ -99,14 +99,14 @@ class BackupFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "\n", "segments:\n- name: a\n", "quorumlb"})
-    void otherFilesAreNoBackup(String text) {
+    void otherFilesAreRejected(String text) {
         assertEquals(
                 "is not a quorumlb backup; create one with 'lbctl backup FILE'",
                 refusal(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     @Test
-    void anEncryptedOneOpensWithItsPassphraseOnly() throws BackupException {
+    void encryptedBackupOpensOnlyWithItsPassphrase() throws BackupException {
         byte[] secret = "authorization: Bearer 1234".getBytes(StandardCharsets.UTF_8);
         byte[] file = BackupFile.of(HEADER, secret).write(Optional.of(new Passphrase("correct horse")));
         BackupFile opened = BackupFile.read(file, Optional.of(new Passphrase("correct horse")));

@@ -25,7 +25,7 @@ class BootTimeTest {
 
     /** In a namespace of time whose machine has slept for long: only one of the kernel's clocks knows. */
     @Test
-    void goesOnWhileTheMachineSleeps() {
+    void clockAdvancesDuringSuspend() {
         assumeTrue("root".equals(System.getProperty("user.name")), "time namespaces need root");
         String ahead = OvsTools.run(List.of(
                 "unshare",
@@ -43,7 +43,7 @@ class BootTimeTest {
     }
 
     @Test
-    void goesOnAsTheJvmsClockDoes() {
+    void clockAdvancesLikeTheJvmClock() {
         long start = BootTime.nanos();
         long before = System.nanoTime();
         while (System.nanoTime() - before < Duration.ofMillis(5).toNanos()) {

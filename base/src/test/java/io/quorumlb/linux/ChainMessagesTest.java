@@ -96,7 +96,7 @@ class ChainMessagesTest {
     }
 
     @Test
-    void theEndAndAnErrorAreTold() throws LinuxException {
+    void endOfDumpAndErrorAreReported() throws LinuxException {
         assertTrue(parse(message(Netlink.NLMSG_DONE, new byte[0])).last());
         byte[] refused = message(Netlink.NLMSG_ERROR, new byte[0]);
         ByteBuffer.wrap(refused).order(ByteOrder.LITTLE_ENDIAN).putInt(16, -1);
@@ -105,7 +105,7 @@ class ChainMessagesTest {
     }
 
     @Test
-    void aDumpThatWasDisturbedIsNotWhole() throws LinuxException {
+    void interruptedDumpIsIncomplete() throws LinuxException {
         byte[] disturbed = chain(INGRESS, DROP, text(3, "x-p2"));
         ByteBuffer.wrap(disturbed).order(ByteOrder.LITTLE_ENDIAN).putShort(6, (short) 0x12);
         assertEquals(false, parse(disturbed).consistent());

@@ -87,7 +87,7 @@ class HostEnvironmentTest {
     }
 
     @Test
-    void anInterfaceThatIsNotThereIsNamedSo() {
+    void missingInterfaceIsReported() {
         for (String name : List.of("qlb-none", "a-name-that-no-interface-can-have")) {
             var failure = assertThrows(LinuxException.class, () -> Offload.TX_CHECKSUMS.on(name));
             assertEquals(19, failure.errno());

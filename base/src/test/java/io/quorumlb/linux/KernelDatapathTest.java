@@ -23,18 +23,18 @@ class KernelDatapathTest {
     }
 
     @Test
-    void aSwitchWithoutAReceiverIsUnheard() throws LinuxException {
+    void switchWithoutAnUpcallHandlerIsDetected() throws LinuxException {
         assertEquals(true, unheard(NAME, FEATURES));
         assertEquals(false, unheard(NAME, FEATURES, RECEIVER));
     }
 
     @Test
-    void withAReceiverForEachPortThereIsOne() throws LinuxException {
+    void perPortUpcallHandlersAreDetected() throws LinuxException {
         assertEquals(false, unheard(NAME, "08000500" + "03000000"));
     }
 
     @Test
-    void anAnswerOfAnotherFormIsRefused() {
+    void malformedResponseIsRejected() {
         assertThrows(LinuxException.class, () -> unheard(NAME));
         assertThrows(LinuxException.class, () -> unheard(NAME, "06000500" + "09000000"));
     }
@@ -48,12 +48,12 @@ class KernelDatapathTest {
         "5.15.0-91-generic, false",
         "'', false"
     })
-    void kernelsTellSince61(String release, boolean tells) {
+    void kernelsReportUpcallHandlersSinceVersion61(String release, boolean tells) {
         assertEquals(tells, KernelDatapath.reportsUpcallHandlers(release));
     }
 
     @Test
-    void thisMachineAnswers() throws LinuxException {
+    void localHostHasNoMissingUpcallHandlers() throws LinuxException {
         assertEquals(false, KernelDatapath.lacksUpcallHandlers());
     }
 }

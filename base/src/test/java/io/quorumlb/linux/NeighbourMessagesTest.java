@@ -24,7 +24,7 @@ class NeighbourMessagesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"10.20.0.2", "fd00:20::2"})
-    void whatIsSentIsReadAsItWasMeant(String address) throws LinuxException {
+    void encodedMessageRoundTrips(String address) throws LinuxException {
         try (Arena arena = Arena.ofConfined()) {
             KernelNeighbour entry = entry(IpAddress.parse(address));
             NeighbourMessages read = NeighbourMessages.parse(Netlink.replaceRequest(arena, entry));
@@ -34,7 +34,7 @@ class NeighbourMessagesTest {
     }
 
     @Test
-    void anErrorIsNamedAndItsAbsenceIsTheAcknowledgement() throws LinuxException {
+    void errorIsReportedAndZeroIsAnAcknowledgement() throws LinuxException {
         MemorySegment answer = message(Netlink.NLMSG_ERROR, 20);
         assertTrue(NeighbourMessages.parse(answer).last());
         answer.set(JAVA_INT_UNALIGNED, Netlink.HEADER_BYTES, -1);
@@ -43,7 +43,7 @@ class NeighbourMessagesTest {
     }
 
     @Test
-    void aLengthThatDoesNotFitIsRefused() {
+    void invalidLengthIsRejected() {
         for (int length : new int[] {0, 15, 21, Integer.MAX_VALUE, -1}) {
             MemorySegment answer = message(Netlink.RTM_NEWNEIGH, 20);
             answer.set(JAVA_INT_UNALIGNED, 0, length);
@@ -53,7 +53,7 @@ class NeighbourMessagesTest {
     }
 
     @Test
-    void anIpv4MappedAddressIsNobodys() throws LinuxException {
+    void ipv4MappedAddressIsIgnored() throws LinuxException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment request = Netlink.replaceRequest(arena, entry(new Ipv6Address(0, 1)));
             int address = Netlink.HEADER_BYTES + Netlink.NDMSG_BYTES + Netlink.ATTRIBUTE_HEADER_BYTES;

@@ -29,19 +29,19 @@ class NotificationSocketTest {
     }
 
     @Test
-    void isHeardAtAPath(@TempDir Path folder) throws LinuxException {
+    void notificationArrivesAtAPathSocket(@TempDir Path folder) throws LinuxException {
         assertEquals("READY=1\nSTATUS=Grüße", heardAt(folder.resolve("notify").toString()));
     }
 
     @Test
-    void isHeardAtANameWithoutAFile() throws LinuxException {
+    void notificationArrivesAtAnAbstractSocket() throws LinuxException {
         assertEquals(
                 "READY=1\nSTATUS=Grüße",
                 heardAt("@quorumlb-test-" + ProcessHandle.current().pid()));
     }
 
     @Test
-    void namesThatFitNoAddressAreRefused() {
+    void invalidSocketNamesAreRejected() {
         assertThrows(IllegalArgumentException.class, () -> NotificationSocket.open("x".repeat(108)));
         assertThrows(LinuxException.class, () -> NotificationSocket.open("/nonexistent/socket"));
     }

@@ -32,7 +32,7 @@ class RoutesTest {
     }
 
     @Test
-    void malformedRowsAreSkipped() {
+    void malformedLinesAreSkipped() {
         String table = IPV4.replace("0100140A", "eth0") + IPV4.replace("100\t", "-1\t") + IPV4;
         assertEquals(List.of("eth0 0.0.0.0/0 via 10.20.0.1 metric 100"), parse(table, Routes::ipv4));
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class IpAddressTest {
     @Test
-    void theTextSaysTheFamily() {
+    void familyFollowsFromTheText() {
         assertEquals(IpFamily.IPV4, IpAddress.parse("10.20.0.2").family());
         assertEquals(IpFamily.IPV6, IpAddress.parse("fd00:20::2").family());
         assertThrows(IllegalArgumentException.class, () -> IpAddress.parse("host"));

@@ -30,7 +30,7 @@ class MacAddressTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"00:00:00:00:00:00", "ff:ff:ff:ff:ff:ff", "01:00:5e:00:00:01"})
-    void nobodysAndGroupsAreNoStation(String text) {
+    void zeroAndMulticastAddressesAreNotUnicast(String text) {
         var refused = assertThrows(IllegalArgumentException.class, () -> MacAddress.parseUnicast(text));
         assertEquals(
                 "MAC address %s is not a unicast address: it is zero or multicast".formatted(text),

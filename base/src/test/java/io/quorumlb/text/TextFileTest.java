@@ -22,7 +22,7 @@ class TextFileTest {
 
     @ParameterizedTest
     @CsvSource({"UTF-8,", "UTF-8, \ufeff", "UTF-16LE,", "UTF-16LE, \ufeff", "UTF-16BE,", "UTF-16BE, \ufeff"})
-    void readsEveryFormThatShows(String charset, String mark) throws Exception {
+    void readsEveryDetectableEncoding(String charset, String mark) throws Exception {
         Path file = folder.resolve("site.yaml");
         Files.write(file, ((mark == null ? "" : mark) + "name: bücher\r\n").getBytes(Charset.forName(charset)));
         assertEquals("name: bücher\r\n", TextFile.read(file, MAX));
@@ -34,7 +34,7 @@ class TextFileTest {
     }
 
     @Test
-    void namesTheLineThatIsNoText() {
+    void errorNamesTheUndecodableLine() {
         byte[] latin = "a: 1\nb: b\u00fccher\n".getBytes(StandardCharsets.ISO_8859_1);
         assertEquals(
                 "line 2: byte 0xfc is not valid UTF-8; save the file in UTF-8",
@@ -43,7 +43,7 @@ class TextFileTest {
     }
 
     @Test
-    void saysWhyAFileCannotBeRead() throws IOException {
+    void unreadableFileIsReportedWithTheReason() throws IOException {
         Files.createFile(folder.resolve("site.yaml"));
         assertEquals("no such file; did you mean 'site.yaml'?", why(folder.resolve("site.yml")));
         assertEquals("no such file", why(folder.resolve("members.txt")));

@@ -85,7 +85,7 @@ class ApplyCommandsTest {
     }
 
     @Test
-    void applyShowsWhatItHasDone() {
+    void applyPrintsItsChanges() {
         node.answers("Apply", response().toBuilder().clearPools().build())
                 .answers("ListServices", ListServicesResponse.getDefaultInstance());
         CommandResult.at(node, "apply -f " + file + " --prune --expected-revision 6")
@@ -97,7 +97,7 @@ class ApplyCommandsTest {
     }
 
     @Test
-    void whatIsExportedSaysFromWhichRevisionAndApplyingItSaysSoToo() throws IOException {
+    void exportHasItsRevisionAndApplySendsIt() throws IOException {
         Site site = Site.newBuilder()
                 .addPools(io.quorumlb.proto.v1.Pool.newBuilder().setName("no"))
                 .build();
@@ -122,7 +122,7 @@ class ApplyCommandsTest {
     }
 
     @Test
-    void whoAppliesAnExportIsToldHowToGoOnWithIt() throws IOException {
+    void applyOfAnExportPrintsTheNextRevision() throws IOException {
         Files.writeString(Path.of(file), "revision: 5\npools:\n- name: web\n  slots: 1024\n");
         node.answers("Apply", response().toBuilder().clearPools().build());
         String said = CommandResult.at(node, "apply -f " + file)
@@ -135,14 +135,14 @@ class ApplyCommandsTest {
     }
 
     @Test
-    void aRefusedComparisonIsNoDifference() {
+    void rejectedDiffIsAnErrorAndNotADifference() {
         node.fails("Apply", Status.INVALID_ARGUMENT.withDescription("pools[web]: slots 1000 is no power of two"));
         CommandResult.at(node, "diff -f " + file).endsWith(ExitCode.UNKNOWN).says("slots 1000 is no power of two");
         CommandResult.at(node, "apply --dry-run -f " + file).endsWith(ExitCode.FAILURE);
     }
 
     @Test
-    void applyWithNothingToDoSaysSo() {
+    void applyReportsNoChanges() {
         node.answers("Apply", NOTHING);
         CommandResult.at(node, "apply -f " + file).endsWith(ExitCode.SUCCESS).writes("no changes, revision 7\n");
     }
@@ -168,7 +168,7 @@ class ApplyCommandsTest {
     }
 
     @Test
-    void aPoolThatStaysAndOneThatGoesAreTold() {
+    void planShowsKeptAndDeletedPools() {
         var plan = response().toBuilder().clearPools();
         plan.addPoolsBuilder()
                 .setPool("db")
@@ -194,7 +194,7 @@ class ApplyCommandsTest {
     }
 
     @Test
-    void diffEndsLikeDiff() {
+    void diffUsesTheExitCodesOfDiff() {
         node.answers("Apply", response());
         CommandResult.at(node, "diff -f " + file).endsWith(ExitCode.FAILURE);
         assertTrue(asked().getDryRun() && !asked().getPrune());
@@ -266,7 +266,7 @@ class ApplyCommandsTest {
     }
 
     @Test
-    void aRefusalIsToldAsItIs() {
+    void rejectionIsPrintedUnchanged() {
         node.fails(
                 "Apply", Status.INVALID_ARGUMENT.withDescription("members[web/be1]: weight 1001 is outside 0..1000"));
         CommandResult.at(node, "apply -f " + file)
@@ -276,7 +276,7 @@ class ApplyCommandsTest {
     }
 
     @Test
-    void exportWritesWhatApplyReads() throws IOException {
+    void exportCanBeApplied() throws IOException {
         Site site = ManifestReader.read("f", Files.readString(Path.of(file)));
         node.answers("Export", ExportResponse.newBuilder().setSite(site).build());
         CommandResult yaml = CommandResult.at(node, "export").endsWith(ExitCode.SUCCESS);
@@ -299,7 +299,7 @@ class ApplyCommandsTest {
     }
 
     @Test
-    void whatCannotBeReadAsksNobody() throws IOException {
+    void unreadableManifestSendsNoRequest() throws IOException {
         CommandResult.at(node, "apply").endsWith(ExitCode.USAGE).says("--file");
         CommandResult.at(node, "apply -f " + directory.resolve("nil"))
                 .endsWith(ExitCode.USAGE)
@@ -360,7 +360,7 @@ class ApplyCommandsTest {
     }
 
     @Test
-    void aFileWithoutObjectsDeletesNothingUnlessToldSo() throws IOException {
+    void emptyManifestDeletesNothingWithoutAllowEmpty() throws IOException {
         node.answers("Apply", NOTHING);
         for (String text : List.of("", "segments:\n", "---\n", "{}")) {
             Files.writeString(Path.of(file), text);
@@ -397,7 +397,7 @@ class ApplyCommandsTest {
     }
 
     @Test
-    void anExportThatDoesNotFitSaysSoAndOneThatNobodyReadsDoesNot() {
+    void exportReportsAFullDiskButNotAClosedPipe() {
         assertEquals(
                 "lbctl: cannot write to standard output (disk full?); the output is incomplete\n",
                 exported("No space left on device"));

@@ -102,7 +102,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void keepsTheStateWithoutSecretsAndSaysSo() throws IOException {
+    void plainBackupOmitsSecretsAndReportsThat() throws IOException {
         answers(STATE, "node n2 knows no leader: what others have committed since entry 4711 is not in it");
         Path file = directory.resolve("shop.backup");
         CommandResult.at(node, "backup " + file)
@@ -152,7 +152,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void keepsAllOfItEncrypted() throws IOException {
+    void encryptedBackupKeepsSecrets() throws IOException {
         answers(STATE, "");
         Path file = directory.resolve("shop.backup");
         Path words = Files.writeString(directory.resolve("words"), "correct horse\n");
@@ -169,7 +169,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void aDamagedOneIsNoBackup() throws IOException {
+    void damagedBackupIsRejected() throws IOException {
         answers(STATE, "");
         Path file = directory.resolve("shop.backup");
         CommandResult.at(node, "backup " + file).endsWith(ExitCode.SUCCESS);
@@ -181,7 +181,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void leadsToTheSurvivorThatHasTheMost() {
+    void recoveryPicksTheMostAdvancedSurvivor() {
         var _ = node.answers(
                 "GetClusterStatus",
                 GetClusterStatusResponse.newBuilder()

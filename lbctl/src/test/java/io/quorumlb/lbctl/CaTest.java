@@ -52,7 +52,7 @@ class CaTest {
     }
 
     @Test
-    void keysAreTheirOwnersAlone() throws Exception {
+    void keysAreReadableOnlyByTheirOwner() throws Exception {
         run("ca issue n1 --for node --address 192.0.2.11").endsWith(ExitCode.SUCCESS);
         assertEquals("rwx------", mode(ca));
         assertEquals("rw-------", mode(ca.resolve("ca.key")));
@@ -65,7 +65,7 @@ class CaTest {
     }
 
     @Test
-    void whomItIsForAndUntilWhenIsShown() {
+    void subjectAndExpiryAreShown() {
         CommandResult ran = run("ca issue n1 --for node --address 192.0.2.11,lb1.example.org")
                 .endsWith(ExitCode.SUCCESS);
         String day = Instant.now().plus(Duration.ofDays(365)).toString().substring(0, 10);
@@ -80,7 +80,7 @@ class CaTest {
     }
 
     @Test
-    void whatIsThereStaysUnlessItIsSaidOtherwise() throws Exception {
+    void existingFilesAreNotOverwrittenByDefault() throws Exception {
         byte[] authority = Files.readAllBytes(ca.resolve("ca.key"));
         CommandResult.line("ca init --ca " + ca)
                 .endsWith(ExitCode.FAILURE)
@@ -96,7 +96,7 @@ class CaTest {
     }
 
     @Test
-    void anotherAuthorityOfTheSameFolderStays() throws Exception {
+    void otherCaInTheSameDirectoryIsKept() throws Exception {
         Path access = Files.createDirectory(directory.resolve("access"));
         Files.writeString(access.resolve("ca.crt"), "two of them");
         run("ca issue n1 --for node --out " + access).endsWith(ExitCode.FAILURE).says("ca.crt already exists");
@@ -105,7 +105,7 @@ class CaTest {
     }
 
     @Test
-    void aRenewedCertificateSaysTheSameOfTheSameKeyInTheSamePlace() throws Exception {
+    void renewalKeepsSubjectKeyAndPath() throws Exception {
         run("ca issue n1 --for node --address 192.0.2.11 --days 2").endsWith(ExitCode.SUCCESS);
         Path file = ca.resolve("n1/node.crt");
         String key = Files.readString(ca.resolve("n1/node.key"));
@@ -123,7 +123,7 @@ class CaTest {
     }
 
     @Test
-    void nothingIsGoodForLongerThanItsAuthority() {
+    void certificateNeverOutlivesItsCa() {
         Path young = directory.resolve("young");
         CommandResult.line("ca init --days 30 --ca " + young).endsWith(ExitCode.SUCCESS);
         CommandResult.line("ca issue n1 --for node --ca " + young).endsWith(ExitCode.SUCCESS);
@@ -133,7 +133,7 @@ class CaTest {
     }
 
     @Test
-    void certificatesOfOthersAreNotRenewed() {
+    void foreignCertificatesAreNotRenewed() {
         Path other = directory.resolve("other");
         CommandResult.line("ca init --name other --ca " + other).endsWith(ExitCode.SUCCESS);
         CommandResult.line("ca issue n1 --for node --ca " + other).endsWith(ExitCode.SUCCESS);
@@ -144,7 +144,7 @@ class CaTest {
     }
 
     @Test
-    void aRequestIsSignedForWhomTheLineSays() {
+    void requestIsSignedForTheSubjectOnTheCommandLine() {
         Path out = directory.resolve("n2");
         CommandResult.line("ca request n2 --for node --address 192.0.2.12 --out " + out)
                 .endsWith(ExitCode.SUCCESS)
@@ -186,7 +186,7 @@ class CaTest {
                 "ca init --name x| --name 'x': expected 2..64 letters",
                 "ca| one of: init, issue, renew, request",
             })
-    void wrongWordsAreNamedWithTheirLimit(String line, String said) {
+    void invalidArgumentsAreReportedWithTheirLimit(String line, String said) {
         CommandResult.line(line).endsWith(ExitCode.USAGE).says(said).writes("");
     }
 

@@ -107,7 +107,7 @@ class CaTrustTest {
     }
 
     @Test
-    void nodesTakeEachOtherAndNoStranger() throws Exception {
+    void nodesAcceptEachOtherAndRejectForeignCertificates() throws Exception {
         try (PeerAccess first = node(N1, directory.resolve("ca/n1"));
                 PeerAccess second = node(N2, directory.resolve("ca/n2"));
                 PeerAccess stranger = node(N2, directory.resolve("other/n2"))) {
@@ -146,7 +146,7 @@ class CaTrustTest {
     }
 
     @Test
-    void whatWasSignedStaysGoodWhenTheAuthorityIsRenewed() throws Exception {
+    void certificatesStayValidAfterCaRenewal() throws Exception {
         Path ca = directory.resolve("renewed");
         CommandResult.line("ca init --days 20 --ca " + ca).endsWith(ExitCode.SUCCESS);
         CommandResult.line("ca issue n1 --for node --ca " + ca).endsWith(ExitCode.SUCCESS);

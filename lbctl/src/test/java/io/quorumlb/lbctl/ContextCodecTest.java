@@ -29,7 +29,7 @@ class ContextCodecTest {
                     new ConnectionSettings(new TreeMap<>(Map.of("endpoints", "10.0.0.1:7403"))))));
 
     @Test
-    void whatIsWrittenIsReadAgain() {
+    void contextsRoundTrip() {
         assertEquals(TWO, ContextCodec.parse(ContextCodec.write(TWO)));
         assertEquals(Contexts.none(), ContextCodec.parse(ContextCodec.write(Contexts.none())));
         assertEquals(Contexts.none(), ContextCodec.parse(""));
@@ -50,7 +50,7 @@ class ContextCodecTest {
     }
 
     @Test
-    void itIsYaml() {
+    void outputIsValidYaml() {
         assertEquals(
                 Map.of(
                         "current",
@@ -94,7 +94,7 @@ class ContextCodecTest {
     }
 
     @Test
-    void whateverIsThereIsReadOrRefused() {
+    void arbitraryInputIsParsedOrRejected() {
         String good = ContextCodec.write(TWO);
         Random random = new Random(5);
         for (int i = 0; i < 5_000; i++) {

@@ -64,7 +64,7 @@ class DevCommandsTest {
     }
 
     @Test
-    void whatFailsIsToldAndHealedByItsName() {
+    void faultIsListedAndHealedByName() {
         run("dev fail web/be1")
                 .endsWith(ExitCode.SUCCESS)
                 .writes("probes of web/be1 fail\nto clear the fault: lbctl dev heal\n");
@@ -90,7 +90,7 @@ class DevCommandsTest {
     }
 
     @Test
-    void slipsAreNamed() {
+    void usageErrorsAreReported() {
         run("dev fail web/be9")
                 .endsWith(ExitCode.FAILURE)
                 .says("member 'web/be9' not found; members: web/be1, web/be2");
@@ -102,7 +102,7 @@ class DevCommandsTest {
     }
 
     @Test
-    void aRealClusterFailsByItselfOnly() {
+    void realClusterRejectsFaultInjection() {
         try (var node = new FakeNode()) {
             CommandResult.at(node, "dev fail n1")
                     .endsWith(ExitCode.FAILURE)

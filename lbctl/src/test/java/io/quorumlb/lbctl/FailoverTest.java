@@ -55,7 +55,7 @@ class FailoverTest {
     }
 
     @Test
-    void whoWaitsAsLongAsItWasAskedToIsNotPassedOver() {
+    void longPollDoesNotTriggerAFailover() {
         first.answers(
                         "DrainMember",
                         DrainMemberResponse.newBuilder().setRevision(18).build())
@@ -107,7 +107,7 @@ class FailoverTest {
     }
 
     @Test
-    void everybodyDeadIsUnknownAndNamesThem() {
+    void allEndpointsDeadIsUnknownAndListsThem() {
         String dead = first.endpoint();
         first.close();
         CommandResult.line("cluster status --endpoints %s,nosuch.invalid:7403".formatted(dead))
@@ -126,7 +126,7 @@ class FailoverTest {
     }
 
     @Test
-    void writeThatMayHaveBeenDoneIsAskedAgainUnderTheSameId() {
+    void writeWithUnknownOutcomeIsRetriedWithTheSameId() {
         first.breaksOff("DrainMember");
         atBoth("member drain web/be1 --wait committed")
                 .endsWith(ExitCode.SUCCESS)
@@ -147,7 +147,7 @@ class FailoverTest {
     }
 
     @Test
-    void writeThatNobodyAnswersIsInDoubt() {
+    void unansweredWriteHasAnUnknownOutcome() {
         second.breaksOff("EnableMember");
         first.breaksOff("EnableMember");
         atBoth("member enable web/be1").endsWith(ExitCode.UNKNOWN).says("the write may still be committed");
@@ -183,7 +183,7 @@ class FailoverTest {
     }
 
     @Test
-    void refusalIsFinal() {
+    void rejectionIsNotRetried() {
         first.fails("GetClusterStatus", Status.PERMISSION_DENIED.withDescription("viewers only"));
         atBoth("cluster status").endsWith(ExitCode.FAILURE).says("rejected: viewers only");
         assertEquals(0, second.requests().size());

@@ -64,7 +64,7 @@ class GuardCommandsTest {
     }
 
     @Test
-    void onlyWhatIsGivenIsChanged() {
+    void onlyGivenSettingsAreChanged() {
         node.answers(
                 "SetPoolGuards",
                 SetPoolGuardsResponse.newBuilder()
@@ -109,12 +109,12 @@ class GuardCommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--max-moved 101%", "--panic half", "--min-generation-interval 5h", "--flap-limit -1"})
-    void whatMakesNoSenseIsUsage(String options) {
+    void invalidSettingsAreUsageErrors(String options) {
         CommandResult.at(node, "pool guards web " + options).endsWith(ExitCode.USAGE);
     }
 
     @Test
-    void anOverrideNamesItsGuardsByWordOrByReasonCode() {
+    void overrideAcceptsGuardNamesAndReasonCodes() {
         node.answers(
                 "OverrideGuards",
                 OverrideGuardsResponse.newBuilder()
@@ -143,7 +143,7 @@ class GuardCommandsTest {
     }
 
     @Test
-    void thePlanSaysWhatIsHeldAndWhatWouldFollow() {
+    void planShowsHeldChangesAndTheirEffect() {
         node.answers(
                 "GetPoolPlan",
                 GetPoolPlanResponse.newBuilder()
@@ -203,7 +203,7 @@ class GuardCommandsTest {
     }
 
     @Test
-    void aPlanWithoutAnythingIsYes() {
+    void emptyPlanSucceeds() {
         node.answers(
                 "GetPoolPlan",
                 GetPoolPlanResponse.newBuilder()

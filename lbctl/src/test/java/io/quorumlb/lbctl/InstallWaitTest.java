@@ -80,7 +80,7 @@ class InstallWaitTest {
     }
 
     @Test
-    void progressIsSaidWhenItChanges() {
+    void progressIsPrintedWhenItChanges() {
         node.answers("WaitForGeneration", NOT_YET)
                 .answers("WaitForGeneration", NOT_YET)
                 .answers("WaitForGeneration", VERIFIED);
@@ -92,7 +92,7 @@ class InstallWaitTest {
     }
 
     @Test
-    void notProvenInTimeIsNoAndNamesWhoIsMissing() {
+    void timeoutFailsAndListsTheMissingNodes() {
         node.answers("WaitForGeneration", NOT_YET);
         CommandResult.at(node, "member drain web/be1 --timeout 1500ms")
                 .endsWith(ExitCode.FAILURE)
@@ -100,7 +100,7 @@ class InstallWaitTest {
     }
 
     @Test
-    void tooFewReachableNodesProveNothing() {
+    void resultIsUnknownWithTooFewReachableNodes() {
         node.answers(
                 "WaitForGeneration",
                 NOT_YET.toBuilder().setMissing(0, missing("n2", false, "")).build());
@@ -114,7 +114,7 @@ class InstallWaitTest {
     }
 
     @Test
-    void lostProofLeavesTheWriteCommitted() {
+    void failedVerificationLeavesTheWriteCommitted() {
         node.fails("WaitForGeneration", Status.UNAVAILABLE.withDescription("stopping"));
         CommandResult.at(node, "member drain web/be1")
                 .endsWith(ExitCode.UNKNOWN)
@@ -125,7 +125,7 @@ class InstallWaitTest {
     }
 
     @Test
-    void programsSeeTheProof() throws Exception {
+    void jsonOutputHasTheVerification() throws Exception {
         node.answers(
                         "SetMemberWeight",
                         SetMemberWeightResponse.newBuilder().setRevision(18).build())
@@ -157,7 +157,7 @@ class InstallWaitTest {
         "pool wait web --generation 6, 6, 0, generation 6 of pool web",
         "pool wait web --revision 18, 0, 18, revision 18 of pool web"
     })
-    void poolsAreWaitedForByThemselves(String line, long generation, long revision, String words) {
+    void poolWaitAcceptsAGenerationOrRevision(String line, long generation, long revision, String words) {
         node.answers("WaitForGeneration", NOT_YET).answers("WaitForGeneration", VERIFIED);
         CommandResult.at(node, line)
                 .endsWith(ExitCode.SUCCESS)
@@ -170,7 +170,7 @@ class InstallWaitTest {
     }
 
     @Test
-    void waitingForAPoolThatIsNotThereEndsAtOnce() {
+    void waitForAnUnknownPoolFailsAtOnce() {
         node.fails("WaitForGeneration", Status.NOT_FOUND.withDescription("there is no pool 'wbe'"));
         CommandResult.at(node, "pool wait wbe")
                 .endsWith(ExitCode.FAILURE)
@@ -194,7 +194,7 @@ class InstallWaitTest {
             explained(0, Ruling.RULING_MAJORITY_DOWN, "a majority sees it down");
 
     @Test
-    void servingIsMoreThanProven() {
+    void waitServingAlsoRequiresSlots() {
         node.answers("WaitForGeneration", VERIFIED)
                 .answers(
                         "EnableMember",
@@ -209,7 +209,7 @@ class InstallWaitTest {
     }
 
     @Test
-    void whoNeverServesIsNotWaitedFor() {
+    void waitServingFailsForAMemberThatNeverServes() {
         node.answers("WaitForGeneration", VERIFIED)
                 .answers("ExplainMember", explained(0, Ruling.RULING_DRAINED, "an operator has drained it"));
         CommandResult.at(node, "member drain web/be1 --wait serving --timeout 1h")
@@ -218,7 +218,7 @@ class InstallWaitTest {
     }
 
     @Test
-    void aWaitThatRunsOutDuringAQuestionIsNoAndBlamesNoNode() {
+    void timeoutDuringARequestFailsWithoutBlamingANode() {
         replacing(member("be1", "10.20.0.2:8080"))
                 .answers("ExplainMember", DOWN)
                 .answersAfter(Duration.ofSeconds(1), "ExplainMember", DOWN);
@@ -301,7 +301,7 @@ class InstallWaitTest {
     }
 
     @Test
-    void untilANewOneServesTheOldOneIsLeftAlone() {
+    void oldMemberStaysUntilItsReplacementServes() {
         replacing(member("be1", "10.20.0.2:8080")).answers("ExplainMember", DOWN);
         CommandResult.at(node, "member replace web/be1 10.20.0.9 --timeout 1200ms")
                 .endsWith(ExitCode.FAILURE)
@@ -310,7 +310,7 @@ class InstallWaitTest {
     }
 
     @Test
-    void anInterruptedReplacementGoesOn() {
+    void interruptedReplacementResumes() {
         replacing(member("be1", "10.20.0.2:8080"), member("fresh", "10.20.0.9:8080"))
                 .answers("ExplainMember", explained(7, Ruling.RULING_MAJORITY_UP, ""));
         CommandResult.at(node, "member replace web/be1 10.20.0.9")
@@ -320,7 +320,7 @@ class InstallWaitTest {
     }
 
     @Test
-    void whoIsNotThereCannotBeReplaced() {
+    void replaceRejectsUnknownMember() {
         replacing(member("be2", "10.20.0.2:8080"));
         CommandResult.at(node, "member replace web/be1 10.20.0.9")
                 .endsWith(ExitCode.FAILURE)

@@ -50,7 +50,7 @@ class LauncherTest {
     }
 
     @Test
-    void argumentsAreReadAsUtf8WhateverTheLocale() throws Exception {
+    void argumentsAreReadAsUtf8InAnyLocale() throws Exception {
         for (Map<String, String> locale : List.of(
                 Map.<String, String>of(), Map.of("LC_ALL", "C"), Map.of("LANG", "POSIX"), Map.of("LANG", "C.utf8"))) {
             var environment = new TreeMap<>(locale);
@@ -63,7 +63,7 @@ class LauncherTest {
     }
 
     @Test
-    void whatSignsCertificatesIsThereForThatAlone() throws Exception {
+    void signingLibraryIsLoadedOnlyForCertificateCommands() throws Exception {
         Files.createFile(home.resolve("lib").resolve("lbctl.jar"));
         Files.createDirectories(home.resolve("lib").resolve("ca"));
         Files.createFile(home.resolve("lib").resolve("ca").resolve("signing.jar"));
@@ -80,7 +80,7 @@ class LauncherTest {
     }
 
     @Test
-    void anOlderJavaIsNoAnswer() throws Exception {
+    void olderJavaIsRejectedWithTheRequiredVersion() throws Exception {
         Path java = home.resolve("java");
         script(java.resolve("bin").resolve("java"), "#!/bin/sh\nexit 1\n");
         Files.writeString(java.resolve("release"), "JAVA_VERSION=\"17.0.15\"\n");

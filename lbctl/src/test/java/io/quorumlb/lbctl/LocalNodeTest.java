@@ -29,7 +29,7 @@ class LocalNodeTest {
     }
 
     @Test
-    void itIsAskedByItsSocket() throws IOException {
+    void localNodeIsReachedThroughItsSocket() throws IOException {
         Path socket = directory.resolve("api.sock");
         try (var _ = node.local(socket)) {
             CommandResult.line("--endpoints unix:%s cluster status".formatted(socket))
@@ -39,7 +39,7 @@ class LocalNodeTest {
     }
 
     @Test
-    void othersAreAskedWhenItIsDown() {
+    void otherNodesAreUsedWhenTheLocalOneIsDown() {
         Path socket = directory.resolve("api.sock");
         CommandResult.line("--endpoints unix:%s,%s cluster status".formatted(socket, node.endpoint()))
                 .endsWith(ExitCode.SUCCESS)
@@ -73,7 +73,7 @@ class LocalNodeTest {
     }
 
     @Test
-    void itHasWrittenWhereTheOthersAre() throws IOException {
+    void endpointsIncludeThePeersThatTheNodeHasListed() throws IOException {
         var local = new LocalNode(directory.resolve("api.sock"));
         assertFalse(local.reachable());
         try (var _ = node.local(local.socket())) {

@@ -277,7 +277,7 @@ class OperationCommandsTest {
 
     @ParameterizedTest(name = "{0}: {4}")
     @MethodSource("reads")
-    void peopleReadIt(String line, String method, Message response, ExitCode code, String golden) {
+    void outputMatchesTheGoldenFile(String line, String method, Message response, ExitCode code, String golden) {
         node.answers(method, response);
         CommandResult ran = CommandResult.at(node, line).endsWith(code).writesGolden(golden);
         assertEquals("", ran.err());
@@ -365,7 +365,7 @@ class OperationCommandsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("writes")
-    void aWriteSaysWhatItDid(String line, String method, Message request, Message response, String out) {
+    void writePrintsItsResult(String line, String method, Message request, Message response, String out) {
         node.answers(method, response);
         CommandResult.at(node, line).endsWith(ExitCode.SUCCESS).writes(out);
         assertEquals(request, node.onlyRequest());
@@ -396,7 +396,7 @@ class OperationCommandsTest {
                 "member weight web/be1 3 --wait gone| --wait: 'gone' applies only to 'lbctl member drain'",
                 "member drain web/be1 --deadline 10m --then explode| --then: 'explode' is not one of [delete]",
             })
-    void wrongLinesAreUsageErrors(String line, String part) {
+    void invalidCommandLinesAreUsageErrors(String line, String part) {
         CommandResult.line(line).endsWith(ExitCode.USAGE).says(part).writes("");
     }
 }

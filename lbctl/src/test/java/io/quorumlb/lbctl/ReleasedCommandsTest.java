@@ -29,7 +29,7 @@ class ReleasedCommandsTest {
 
     @ParameterizedTest
     @MethodSource("formats")
-    void everyReleasedLineIsTaken(Path commands) throws IOException {
+    void everyReleasedCommandLineIsAccepted(Path commands) throws IOException {
         List<String> released = Files.readAllLines(commands);
         SortedSet<String> missing = new TreeSet<>(released);
         missing.removeIf(line -> line.endsWith(NEEDED));
@@ -47,7 +47,7 @@ class ReleasedCommandsTest {
 
     /** What the next release has to keep lies in target/commands.txt. */
     @Test
-    void todaysAreWrittenForTheNextRelease() throws IOException {
+    void currentCommandLinesAreRecordedForTheNextRelease() throws IOException {
         SortedSet<String> now = now();
         assertNotEquals(0, now.size());
         Files.write(Path.of("target", "commands.txt"), now);

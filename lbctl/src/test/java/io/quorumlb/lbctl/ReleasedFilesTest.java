@@ -32,7 +32,7 @@ class ReleasedFilesTest {
     /** Beside each site as YAML is the JSON of what the released version has read there. */
     @ParameterizedTest
     @MethodSource("sites")
-    void aSiteIsWhatItWas(Path yaml) throws IOException {
+    void releasedManifestKeepsItsMeaning(Path yaml) throws IOException {
         String json = Files.readString(Path.of(yaml.toString().replace(".yaml", ".json")));
         Site.Builder meant = Site.newBuilder();
         JsonFormat.parser().merge(json, meant);
@@ -41,7 +41,7 @@ class ReleasedFilesTest {
     }
 
     @Test
-    void contextsAreWhatTheyWere() throws IOException {
+    void releasedContextsKeepTheirMeaning() throws IOException {
         assertEquals(
                 new Contexts(
                         Optional.of("lab.2"),

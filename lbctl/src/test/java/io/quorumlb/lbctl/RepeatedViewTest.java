@@ -30,7 +30,7 @@ class RepeatedViewTest {
     }
 
     @Test
-    void eachAnswerIsDrawnOverTheOneBefore() {
+    void eachResponseRedrawsTheScreen() {
         node.answers("ListPools", ObjectSamples.pools())
                 .answers("ListPools", ObjectSamples.pools())
                 .fails("ListPools", REFUSED);
@@ -46,7 +46,7 @@ class RepeatedViewTest {
     }
 
     @Test
-    void whatIsThereStaysWhileNobodyAnswers() {
+    void lastViewStaysWhileNoNodeResponds() {
         node.answers("ListPools", ObjectSamples.pools())
                 .fails("ListPools", Status.UNAVAILABLE.withDescription("no leader"))
                 .fails("ListPools", REFUSED);
@@ -72,7 +72,7 @@ class RepeatedViewTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"member drain web/be1 --watch", "events --watch", "watch --watch"})
-    void commandsThatDoMoreThanShowRefuse(String line) {
+    void writeCommandsRejectRepetition(String line) {
         onTerminal(line).endsWith(ExitCode.USAGE).says("--watch applies only to read-only commands");
         assertEquals(List.of(), node.requests());
     }

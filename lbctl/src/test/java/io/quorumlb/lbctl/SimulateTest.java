@@ -43,7 +43,7 @@ class SimulateTest {
     }
 
     @Test
-    void weightsMembersThatAreOutAndAnotherPicture() {
+    void weightsAndPictureOptionApply() {
         CommandResult.line(
                         "maglev simulate 10.20.0.2:8080=3 [2001:DB8::1]:80=10/4 10.20.0.4:8080=5/0 --slots 256 --picture 1")
                 .endsWith(ExitCode.SUCCESS)
@@ -104,7 +104,7 @@ class SimulateTest {
     }
 
     @Test
-    void aPoolThatNoVersionTakesIsSaidAndNotTrue() {
+    void poolThatNoAlgorithmAcceptsIsReportedAndFails() {
         CommandResult ran =
                 CommandResult.line("maglev simulate --members 300 --slots 256").endsWith(ExitCode.FAILURE);
         assertTrue(ran.out().contains("so the quotas add up to 300 of 256 slots"), ran.out());
@@ -137,7 +137,7 @@ class SimulateTest {
                 "maglev simulate --members 70000 | --members 70000 is outside",
                 "maglev simulate --file /none/such | --file /none/such: no such file, and no directory /none",
             })
-    void wrongLinesAreUsageErrors(String line, String part) {
+    void invalidCommandLinesAreUsageErrors(String line, String part) {
         CommandResult.line(line.strip())
                 .endsWith(ExitCode.USAGE)
                 .says(part.strip())

@@ -77,14 +77,14 @@ class TlsTest {
     }
 
     @Test
-    void aNodeIsAskedOverTls() {
+    void requestUsesTls() {
         run("pool list" + endpoint() + ca()).endsWith(ExitCode.SUCCESS);
         run("pool list --endpoints " + node.endpoint() + ca()).endsWith(ExitCode.SUCCESS);
         assertEquals(List.of(), node.callers());
     }
 
     @Test
-    void aCertificateSaysWhoAsks() {
+    void clientCertificateIdentifiesTheCaller() {
         run("pool list" + endpoint() + ca() + " --tls-cert " + files.crt("client") + " --tls-key "
                         + files.key("client"))
                 .endsWith(ExitCode.SUCCESS);
@@ -92,7 +92,7 @@ class TlsTest {
     }
 
     @Test
-    void aCertificateOfAnAuthorityThatTheNodeDoesNotNameIsNotShown() throws Exception {
+    void certificateOfAnUnlistedCaIsNotSent() throws Exception {
         var others = new TlsFiles(Files.createDirectory(home.resolve("others")), "CN=another-ca");
         run("pool list" + endpoint() + ca() + " --tls-cert " + others.crt("client") + " --tls-key "
                         + others.key("client"))
@@ -101,7 +101,7 @@ class TlsTest {
     }
 
     @Test
-    void whoIsNotKnownHearsWhyTheCertificateWasNotShown() throws Exception {
+    void authenticationErrorExplainsWhyTheCertificateWasNotSent() throws Exception {
         var others = new TlsFiles(Files.createDirectory(home.resolve("others")), "CN=another-ca");
         node.fails(
                 "ListSegments", Status.UNAUTHENTICATED.withDescription("the call came without a client certificate"));
@@ -114,7 +114,7 @@ class TlsTest {
     }
 
     @Test
-    void aTokenSaysWhoAsks() {
+    void tokenIdentifiesTheCaller() {
         run("pool list" + endpoint() + ca() + " --token-file " + home.resolve("token"))
                 .endsWith(ExitCode.SUCCESS);
         assertEquals(List.of("Bearer " + TOKEN), node.callers());
@@ -139,7 +139,7 @@ class TlsTest {
     }
 
     @Test
-    void aNodeOfAnotherAuthorityOrNameIsNotAsked() throws Exception {
+    void nodeWithAnotherCaOrNameGetsNoRequest() throws Exception {
         run("pool list" + endpoint() + " --tls-ca " + files.crt("client"))
                 .endsWith(ExitCode.UNKNOWN)
                 .says("presented a certificate from an untrusted CA");
@@ -152,14 +152,14 @@ class TlsTest {
     }
 
     @Test
-    void aPortWithTlsIsSaidToBeOne() {
+    void plainRequestToATlsPortIsExplained() {
         run("pool list --endpoints " + node.endpoint())
                 .endsWith(ExitCode.UNKNOWN)
                 .says(node.endpoint() + " requires TLS: prefix the endpoint with https://, or set a CA (see --tls-ca)");
     }
 
     @Test
-    void aNodeWithoutTlsIsSaidToBeOne() {
+    void tlsRequestToAPlainNodeIsExplained() {
         try (var plain = new FakeNode()) {
             run("pool list --endpoints https://" + plain.endpoint() + ca())
                     .endsWith(ExitCode.UNKNOWN)
@@ -168,7 +168,7 @@ class TlsTest {
     }
 
     @Test
-    void aPortWithoutTlsIsSaidToBeOne() throws IOException {
+    void tlsRequestToAPlainPortIsExplained() throws IOException {
         try (var plain = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual().start(() -> refuse(plain));
             run("pool list --endpoints https://127.0.0.1:" + plain.getLocalPort() + ca())
@@ -188,7 +188,7 @@ class TlsTest {
     }
 
     @Test
-    void aContextKeepsTheWay() throws IOException {
+    void contextStoresTheTlsSettings() throws IOException {
         run("config set-context site" + endpoint() + ca() + " --token-file " + home.resolve("token"))
                 .endsWith(ExitCode.SUCCESS)
                 .says("context site set in " + home.resolve(".config/lbctl/config.yaml"));
@@ -214,14 +214,14 @@ class TlsTest {
     }
 
     @Test
-    void aContextFindsItsFilesFromAnyFolder() {
+    void contextFindsItsFilesFromAnyDirectory() {
         run("config set-context site --token-file target/../token").endsWith(ExitCode.SUCCESS);
         String shown = run("config show -o json").endsWith(ExitCode.SUCCESS).out();
         assertTrue(shown.contains(Path.of("token").toAbsolutePath().toString()), shown);
     }
 
     @Test
-    void aPlaceWhereNoContextCanBeKeptIsNamed() throws IOException {
+    void unwritableContextPathIsReported() throws IOException {
         Path taken =
                 Files.createFile(Files.createDirectory(home.resolve(".config")).resolve("lbctl"));
         run("config set-context site --endpoints n1:7403")

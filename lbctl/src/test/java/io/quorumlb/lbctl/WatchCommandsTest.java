@@ -142,7 +142,7 @@ class WatchCommandsTest {
     }
 
     @Test
-    void eventsShowsEachEventThatIsKeptAsALine() {
+    void eventsPrintsOneLinePerEvent() {
         first.answers(LIST, ENDS).answers(LIST, page(5, change(4, oneOfEach()), change(5, service("n1"))));
         CommandResult.at(first, "events").endsWith(ExitCode.SUCCESS).writesGolden("events.txt");
         assertEquals(
@@ -153,7 +153,7 @@ class WatchCommandsTest {
     }
 
     @Test
-    void eventsGoesOnUntilAllIsTold() {
+    void eventsFetchesAllPages() {
         first.answers(LIST, ENDS)
                 .answers(LIST, page(4, change(4, service("n1"))))
                 .answers(LIST, page(5, change(5, service("n2"))));
@@ -211,7 +211,7 @@ class WatchCommandsTest {
     }
 
     @Test
-    void watchBeginsNowAndGoesOnWhereItWas() {
+    void watchStartsNowAndResumesAtItsLastIndex() {
         first.answers(LIST, ENDS)
                 .answers(LIST, page(7, change(6, service("n1")), change(7, service("n2"))))
                 .answers(LIST, page(9))
@@ -236,7 +236,7 @@ class WatchCommandsTest {
     }
 
     @Test
-    void watchGoesOnAtTheNextEndpointAfterABreak() {
+    void watchResumesAtTheNextEndpoint() {
         first.answers(LIST, page(7, change(7, service("n1")))).breaksOff(LIST);
         second.answers(LIST, page(8, change(8, service("n2")))).fails(LIST, GONE);
         CommandResult ran = CommandResult.line(
@@ -248,7 +248,7 @@ class WatchCommandsTest {
     }
 
     @Test
-    void watchTriesAgainUntilItsTimeIsOver() {
+    void watchRetriesUntilItsTimeout() {
         first.answers(LIST, page(7, change(7, service("n1")))).breaksOff(LIST);
         CommandResult.at(first, "watch --since 6 --timeout 700ms")
                 .endsWith(ExitCode.UNKNOWN)

@@ -58,7 +58,7 @@ class GuaranteesTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void whatABuilderKeepsChangesNothing(long seed) {
+    void builderCacheDoesNotAffectTheTable(long seed) {
         Random random = new Random(seed);
         TableBuilder builder = new TableBuilder();
         List<TableMember> members = members(random);
@@ -82,7 +82,7 @@ class GuaranteesTest {
     /** Sizes at which walks are computed together, with weights that make every order of turns. */
     @ParameterizedTest
     @ValueSource(ints = {64, 100, 513, 1000})
-    void whatABuilderKeepsChangesNothingInLargeTables(int count) {
+    void builderCacheDoesNotAffectLargeTables(int count) {
         Random random = new Random(count);
         TableBuilder builder = new TableBuilder();
         for (int build = 0; build < 6; build++) {
@@ -97,7 +97,7 @@ class GuaranteesTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void ownersTakeTrafficAndNobodyHasMoreThanOneSlotTooMany(long seed) {
+    void onlyActiveMembersOwnSlotsAndNoneExceedsItsShareByMoreThanOne(long seed) {
         Random random = new Random(seed);
         List<TableMember> members = RandomDefinitions.disturbed(random, members(random));
         SlotTable table = build(members);
@@ -121,7 +121,7 @@ class GuaranteesTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void withNobodyOutEveryShareIsWithinOneSlot(long seed) {
+    void withAllMembersUpEveryShareIsWithinOneSlot(long seed) {
         Balance balance = Balance.of(build(members(new Random(seed))));
         assertTrue(balance.surplus() < 1 && balance.shortfall() < 1, balance::toString);
     }
@@ -150,7 +150,7 @@ class GuaranteesTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void stepsOfARampTouchOnlyWhatTheMemberReleased(long seed) {
+    void rampStepsMoveOnlyTheMembersReleasedSlots(long seed) {
         Random random = new Random(seed);
         List<TableMember> members = members(random);
         SlotTable all = build(members);
@@ -170,7 +170,7 @@ class GuaranteesTest {
     /** Whoever else is out or ramps: base slots of members that are well in both tables stay where they are. */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void baseSlotsOfMembersThatAreWellNeverMove(long seed) {
+    void baseSlotsOfHealthyMembersNeverMove(long seed) {
         Random random = new Random(seed);
         List<TableMember> members = members(random);
         SlotTable base = build(members);
@@ -190,7 +190,7 @@ class GuaranteesTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void allButOneOutGivesItEverySlot(long seed) {
+    void lastActiveMemberGetsEverySlot(long seed) {
         Random random = new Random(seed);
         List<TableMember> members = members(random);
         int last = random.nextInt(members.size());

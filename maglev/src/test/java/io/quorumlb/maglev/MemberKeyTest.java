@@ -59,7 +59,7 @@ class MemberKeyTest {
                 "[12345::]:80",
                 "10.20.0.٢:80"
             })
-    void anythingElseIsRefused(String text) {
+    void nonCanonicalTextIsRejected(String text) {
         assertThrows(IllegalArgumentException.class, () -> MemberKey.parse(text));
     }
 

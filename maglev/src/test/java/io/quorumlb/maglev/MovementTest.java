@@ -26,7 +26,7 @@ class MovementTest {
     }
 
     @Test
-    void slotsOfTheMemberThatFellAreForced() {
+    void slotsOfAFailedMemberAreForcedMoves() {
         Movement movement =
                 Movement.between(table(HashAlgoVersion.V2, 10, 10, 10, 10), table(HashAlgoVersion.V2, 0, 10, 10, 10));
         assertEquals(256, movement.moved());
@@ -41,7 +41,7 @@ class MovementTest {
     }
 
     @Test
-    void fromAndToNobodyIsForced() {
+    void movesFromAndToNoOwnerAreForced() {
         SlotTable none = table(HashAlgoVersion.V2, 0, 0);
         SlotTable some = table(HashAlgoVersion.V2, 10, 0);
         assertEquals(
@@ -56,7 +56,7 @@ class MovementTest {
     }
 
     @Test
-    void aChangeOfRecipeIsAllCollateral() {
+    void algorithmChangeIsAllCollateral() {
         Movement movement =
                 Movement.between(table(HashAlgoVersion.V1, 10, 10, 10), table(HashAlgoVersion.V2, 10, 10, 10));
         assertEquals(movement.moved(), movement.collateral());
@@ -64,7 +64,7 @@ class MovementTest {
     }
 
     @Test
-    void whatAMemberGainsAndLosesAddsUpToTheMovement() {
+    void gainsAndLossesSumToTheMovement() {
         SlotTable before = table(HashAlgoVersion.V1, 10, 10, 10, 10);
         SlotTable after = table(HashAlgoVersion.V1, 0, 10, 10, 5);
         Movement movement = Movement.between(before, after);
@@ -142,7 +142,7 @@ class MovementTest {
     }
 
     @Test
-    void whatOnlyAReadBackCanHoldHasADigestOfItsOwn() {
+    void tableOnlyPossibleInAReadBackHasItsOwnDigest() {
         SlotTable built = table(HashAlgoVersion.V2, 10, 10);
         var owners = new TreeMap<Integer, Integer>();
         for (int slot = 0; slot < built.slots(); slot++) {

@@ -43,7 +43,7 @@ class SlotTableTest {
     }
 
     @Test
-    void nobodyEffectiveGivesAnEmptyTable() {
+    void noEffectiveWeightGivesAnEmptyTable() {
         SlotTable table =
                 SlotTable.build(PoolDefinition.of(HashAlgoVersion.V1, 1, 1024, List.of(BE1.withEffective(0))));
         assertTrue(table.isEmpty());

@@ -33,7 +33,7 @@ class TableErrorTest {
     }
 
     @Test
-    void membersOutOfRange() {
+    void membersOutOfRangeAreRejected() {
         assertEquals(new TableError.WeightOutOfRange(KEY, 1001), refusal(() -> TableMember.full(1, KEY, 1001)));
         assertEquals(new TableError.WeightOutOfRange(KEY, -1), refusal(() -> TableMember.full(1, KEY, -1)));
         assertEquals(new TableError.EffectiveOutOfRange(KEY, 6, 5), refusal(() -> new TableMember(1, KEY, 5, 6)));
@@ -44,7 +44,7 @@ class TableErrorTest {
     }
 
     @Test
-    void definitionsThatCannotBe() {
+    void invalidDefinitionsAreRejected() {
         TableMember member = TableMember.full(1, KEY, 1);
         assertEquals(new TableError.SlotsNotAllowed(1000), refusal(() -> definition(HashAlgoVersion.V2, 1000)));
         assertEquals(
@@ -75,7 +75,7 @@ class TableErrorTest {
     }
 
     @Test
-    void theConfiguredShareCountsNotWhoIsUp() {
+    void minimumShareUsesConfiguredWeights() {
         PoolDefinition out =
                 definition(HashAlgoVersion.V2, 256, TableMember.full(1, KEY, 1), new TableMember(2, OTHER, 1000, 0));
         assertTrue(out.validate().isPresent());
@@ -116,14 +116,14 @@ class TableErrorTest {
     @Tag("long")
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("moreSeeds")
-    void moreOfThemDoNeither(long seed) {
-        anyArgumentsGiveATableOrANamedRefusal(seed);
+    void anyArgumentsGiveATableOrATypedErrorWithMoreSeeds(long seed) {
+        anyArgumentsGiveATableOrATypedError(seed);
     }
 
     /** No combination of arguments gives anything but a table or a refusal that has a name. */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void anyArgumentsGiveATableOrANamedRefusal(long seed) {
+    void anyArgumentsGiveATableOrATypedError(long seed) {
         Random random = new Random(seed);
         HashAlgoVersion version = random.nextInt(2) == 0 ? HashAlgoVersion.V1 : HashAlgoVersion.V2;
         int slots = random.nextInt(6) == 0 ? random.nextInt(70_000) : 256 << random.nextInt(random.nextInt(9) + 1);

@@ -81,7 +81,7 @@ class IdempotentWritesTest {
     }
 
     @Test
-    void aWriteThatIsAskedAgainIsAnsweredAndNotDoneAgain() {
+    void retryReturnsTheFirstResult() {
         done(write("a", enable, Duration.ZERO));
         Outcome.Done first = done(write("b", drain, Duration.ZERO));
         done(write("c", enable, Duration.ofSeconds(1)));
@@ -91,7 +91,7 @@ class IdempotentWritesTest {
     }
 
     @Test
-    void aSnapshotRemembersToo() {
+    void snapshotKeepsRequestIds() {
         Outcome.Done first = done(write("b", drain, Duration.ZERO));
         state = SnapshotCodec.fromWire(SnapshotCodec.toWire(state));
         done(write("c", enable, Duration.ofSeconds(1)));
@@ -107,14 +107,14 @@ class IdempotentWritesTest {
     }
 
     @Test
-    void whatWasRefusedMayBeAskedAgain() {
+    void rejectedWriteCanBeRetried() {
         Command gone = Command.setMemberAdmin("nowhere", "m0", AdminState.DRAINED);
         refused(Cause.NOT_FOUND, write("b", gone, Duration.ZERO));
         done(write("b", drain, Duration.ZERO));
     }
 
     @Test
-    void anExpectedRevisionThatIsOldIsRefusedWithBoth() {
+    void staleExpectedRevisionIsRejectedWithBothRevisions() {
         long revision = state.revision();
         done(write("a", drain, Duration.ZERO, OptionalLong.of(revision)));
         done(write("b", enable, Duration.ZERO, OptionalLong.of(state.revision())));
@@ -127,7 +127,7 @@ class IdempotentWritesTest {
     }
 
     @Test
-    void itIsRememberedForTenMinutesOfTheLogAndForgottenAfterwards() {
+    void requestIdExpiresAfterTenMinutesOfLogTime() {
         done(write("a", enable, Duration.ZERO));
         done(write("b", drain, Duration.ofSeconds(59)));
         done(write("c", enable, Duration.ofSeconds(59).plusMinutes(10)));
@@ -150,7 +150,7 @@ class IdempotentWritesTest {
     }
 
     @Test
-    void moreThanCanBeToldApartAreRefusedUntilTheOldestAreForgotten() {
+    void fullRequestIdTableRejectsWritesUntilTheOldestExpire() {
         SortedMap<RequestId, RequestCache.CachedResult> first = new TreeMap<>();
         for (int i = 1; i < RequestCache.COUNT_MAX; i++) {
             first.put(new RequestId("r" + i), new RequestCache.CachedResult("content", new Outcome.Done(i, 1)));
@@ -171,7 +171,7 @@ class IdempotentWritesTest {
     }
 
     @Test
-    void whereTimeStandsStillTheOlderHalfIsForgotten() {
+    void olderHalfIsEvictedIfTheClockDoesNotAdvance() {
         raised();
         SortedMap<RequestId, RequestCache.CachedResult> first = new TreeMap<>();
         for (int i = 1; i <= RequestCache.COUNT_MAX; i++) {
@@ -200,7 +200,7 @@ class IdempotentWritesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a b", "\u00e9", "x\ny"})
-    void anIdThatIsNoneSaysWhatIsExpected(String id) {
+    void invalidRequestIdIsRejectedWithTheExpectedFormat(String id) {
         var refused = assertThrows(IllegalArgumentException.class, () -> new RequestId(id));
         assertTrue(refused.toString().contains("1..64 printable ASCII characters"), refused::toString);
         assertThrows(IllegalArgumentException.class, () -> new RequestId("x".repeat(65)));

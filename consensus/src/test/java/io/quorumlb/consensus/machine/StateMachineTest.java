@@ -158,7 +158,7 @@ class StateMachineTest {
     }
 
     @Test
-    void whatIsNamedMustExist() {
+    void referencedObjectMustExist() {
         refused(Cause.NOT_FOUND, "segment.name", "segment 'p2'", new Command.DeleteSegment("p2"));
         refused(Cause.NOT_FOUND, "pool.name", "pool 'web'", new Command.DeletePool("web"));
         refused(Cause.NOT_FOUND, "listener.name", "listener 'www'", new Command.DeleteListener("www"));
@@ -177,7 +177,7 @@ class StateMachineTest {
     }
 
     @Test
-    void whatIsInUseStays() {
+    void objectInUseCannotBeDeleted() {
         configure();
         refused(Cause.IN_USE, "name", "used by member 'be1'", new Command.DeleteSegment("p2"));
         refused(Cause.IN_USE, "name", "used by listener 'www'", new Command.DeletePool("web"));
@@ -191,7 +191,7 @@ class StateMachineTest {
     }
 
     @Test
-    void idsAreNeverGivenTwice() {
+    void idsAreNotReused() {
         configure();
         done(new Command.DeleteListener("www"));
         done(new Command.DeleteMember("web", "be1"));
@@ -204,7 +204,7 @@ class StateMachineTest {
     }
 
     @Test
-    void whenAllIdsAreGivenNothingMoreIsMade() {
+    void createFailsWhenIdsAreExhausted() {
         configure();
         state = state.withLastIds(new LastIds(65_535, 65_535, 16_777_215, 65_535));
         refused(Cause.INVALID, "segment.id", "IDs are in use", segment("p3", "10.30.0.0/24"));
@@ -261,7 +261,7 @@ class StateMachineTest {
     }
 
     @Test
-    void everyMemberMustBeWorthASlot() {
+    void everyMemberMustGetAtLeastOneSlot() {
         configure();
         done(new Command.CreatePool(TestObjects.pool(
                 0,
@@ -281,7 +281,7 @@ class StateMachineTest {
     }
 
     @Test
-    void writingWhatIsThereKeepsTheRevision() {
+    void noOpWriteKeepsTheRevision() {
         configure();
         ClusterState before = state;
         assertEquals(new Outcome.Done(1, 4), done(Command.setMemberAdmin("web", "be1", AdminState.ENABLED)));

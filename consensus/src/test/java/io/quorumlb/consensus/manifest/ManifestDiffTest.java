@@ -56,7 +56,7 @@ class ManifestDiffTest {
     }
 
     @SeededTest(100)
-    void whatIsAppliedIsWhatWasAskedForOrNothing(long seed) {
+    void manifestIsAppliedCompletelyOrNotAtAll(long seed) {
         ClusterState one = RandomCommands.state(seed, 200);
         ClusterState other = edited(one, seed + 1_000);
         reaches(one, Manifest.of(other.model()));
@@ -90,7 +90,7 @@ class ManifestDiffTest {
 
     /** The law above would hold as well if everything were refused. */
     @Test
-    void mostSitesAreReached() {
+    void mostRandomManifestsApply() {
         long reached = LongStream.range(0, 20)
                 .filter(seed -> {
                     ClusterState one = RandomCommands.state(seed, 200);
@@ -104,7 +104,7 @@ class ManifestDiffTest {
     }
 
     @SeededTest(100)
-    void aSiteThatIsThereNeedsNoChange(long seed) {
+    void appliedManifestNeedsNoChange(long seed) {
         ClusterState state = RandomCommands.state(seed, 200);
         Manifest site = Manifest.of(state.model());
         for (Absent absent : Absent.values()) {
@@ -139,7 +139,7 @@ class ManifestDiffTest {
     }
 
     @SeededTest(100)
-    void whatTheSiteDoesNotHaveIsLeftAlone(long seed) {
+    void objectsOutsideTheManifestAreKept(long seed) {
         ClusterState from = RandomCommands.state(seed, 200);
         Manifest nothing = new Manifest(List.of(), List.of(), List.of(), List.of());
         assertEquals(
@@ -174,7 +174,7 @@ class ManifestDiffTest {
     }
 
     @Test
-    void whatNothingCanChangeIsNamedWithWhatToDo() {
+    void immutableFieldIsReportedWithTheRemedy() {
         Manifest site = site(SEGMENT, POOL, "10.20.0.2:80");
         var changes = assertInstanceOf(
                 ManifestPlan.Changes.class,
@@ -206,7 +206,7 @@ class ManifestDiffTest {
     }
 
     @Test
-    void anObjectIsThereOnce() {
+    void duplicateObjectIsRejected() {
         var twice = assertThrows(
                 IllegalArgumentException.class,
                 () -> new Manifest(List.of(SEGMENT, SEGMENT), List.of(), List.of(), List.of()));

@@ -124,7 +124,7 @@ class UndoPlannerTest {
     }
 
     @SeededTest(50)
-    void everyConfigurationThatIsKeptIsFoundAgain(long seed) {
+    void everyRetainedRevisionCanBeReconstructed(long seed) {
         var source = new RandomCommands(seed);
         ClusterState now = StateMachine.apply(ClusterState.empty(), new Command.SetFeatureLevel(1))
                 .state();
@@ -210,7 +210,7 @@ class UndoPlannerTest {
     }
 
     @Test
-    void manyEditsOfOneRevisionAreTakenBackTogetherAndThatIsTakenBackToo() {
+    void multiEditRevisionIsUndoneAndRedoneAsAWhole() {
         Asked before = asked(state.model());
         long slip = done(new Command.Batch(List.of(
                 new Command.DeleteListener("www"),
@@ -226,7 +226,7 @@ class UndoPlannerTest {
     }
 
     @Test
-    void whatWasChangedSinceIsNamedWithItsRevision() {
+    void laterChangeIsReportedWithItsRevision() {
         long slip = done(Command.setMemberWeight("web", "be1", 1));
         done(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
         long later = done(Command.setMemberWeight("web", "be1", 2));
@@ -239,7 +239,7 @@ class UndoPlannerTest {
     }
 
     @Test
-    void anotherObjectOfTheNameStandsInTheWay() {
+    void objectWithTheSameNameBlocksTheUndo() {
         long slip = done(new Command.DeleteMember("web", "be1"));
         long later = done(create("be1", "10.20.0.9:80"));
         assertEquals(new UndoPlan.Conflict("another member web/be1 has been created since", later), obstacle(slip));
@@ -249,7 +249,7 @@ class UndoPlannerTest {
     }
 
     @Test
-    void whatSomebodyHasTakenBackByHandNeedsNothing() {
+    void manuallyRevertedChangeNeedsNoEdit() {
         long slip = done(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
         long again = done(Command.setMemberAdmin("web", "be1", AdminState.ENABLED));
         undo(slip);
@@ -257,7 +257,7 @@ class UndoPlannerTest {
     }
 
     @Test
-    void holdsAndDeadlinesAreTakenBackWithTheTimeThatIsLeft() {
+    void holdsAndDeadlinesAreRestoredWithTheirRemainingTime() {
         done(new Command.AdvanceClock(1_000_000));
         long held = done(new Command.HoldMember("web", "be1", Health.DOWN, 60_000, "deploy"));
         undo(held);
@@ -291,7 +291,7 @@ class UndoPlannerTest {
     }
 
     @Test
-    void aRampThatHasGoneOnIsNoObstacle() {
+    void advancedRampDoesNotBlockTheUndo() {
         done(new Command.AdvanceClock(1_000_000));
         done(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
         long slip = done(new Command.RampMember("web", "be1", 10_000, 10));
@@ -302,7 +302,7 @@ class UndoPlannerTest {
     }
 
     @Test
-    void whatIsOlderThanTheHistoryIsNotKnown() {
+    void revisionOlderThanTheHistoryIsUnknown() {
         assertInstanceOf(UndoPlan.Unknown.class, UndoPlanner.of(state, 0));
         assertInstanceOf(UndoPlan.Unknown.class, UndoPlanner.of(state, state.revision() + 1));
     }

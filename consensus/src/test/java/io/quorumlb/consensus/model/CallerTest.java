@@ -15,14 +15,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CallerTest {
     @ParameterizedTest
     @ValueSource(strings = {"anna", "Jörg Müller", "ci@build-7.example.org", "CN=x, O=(y)", "李"})
-    void namesOfPeopleAndProgramsAreNames(String name) {
+    void userAndProgramNamesAreAccepted(String name) {
         assertEquals(name, new Caller(name, Role.VIEWER, "10.40.0.9").name());
     }
 
     // Some of them are nothing that a test report could hold.
     @ParameterizedTest(name = "{index}")
     @ValueSource(strings = {"", " ", "a\nb", "a\u001b[2J", "a\u202eb", "a\u0000", "a|b", "a\ud800"})
-    void whatWouldBendATableIsNoName(String name) {
+    void namesThatWouldBreakATableAreRejected(String name) {
         String message =
                 String.valueOf(assertThrows(IllegalArgumentException.class, () -> new Caller(name, Role.VIEWER, ""))
                         .getMessage());
@@ -43,7 +43,7 @@ class CallerTest {
 
     @ParameterizedTest
     @CsvSource({"VIEWER, 1", "TENANT, 2", "OPERATOR, 3", "ADMIN, 4"})
-    void aRoleCoversTheOnesBeforeIt(Role role, int covered) {
+    void roleIncludesLowerRoles(Role role, int covered) {
         int count = 0;
         for (Role needed : Role.values()) {
             count += role.covers(needed) ? 1 : 0;

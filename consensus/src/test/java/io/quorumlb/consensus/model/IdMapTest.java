@@ -27,7 +27,7 @@ class IdMapTest {
     /** Ids below the bound: one page, several levels, and the whole range with its holes. */
     @ParameterizedTest
     @ValueSource(ints = {20, 40, 1500, 40_000, Integer.MAX_VALUE})
-    void isWhatATreeMapIs(int bound) {
+    void behavesLikeATreeMap(int bound) {
         var random = new SplittableRandom(bound);
         IdMap<String> map = IdMap.empty();
         SortedMap<Integer, String> expected = new TreeMap<>();
@@ -90,7 +90,7 @@ class IdMapTest {
     }
 
     @Test
-    void whatChangesNothingIsTheSameMap() {
+    void noOpUpdateReturnsTheSameMap() {
         String value = "seven";
         IdMap<String> map = IdMap.<String>empty().with(7, value);
         assertSame(map, map.without(8));
@@ -101,7 +101,7 @@ class IdMapTest {
     }
 
     @Test
-    void nothingIsFoundWhereNothingCanBe() {
+    void outOfRangeIdIsNotFound() {
         IdMap<String> map = IdMap.<String>empty().with(0, "zero");
         assertNull(map.get(-1));
         assertNull(map.get(Integer.MAX_VALUE));

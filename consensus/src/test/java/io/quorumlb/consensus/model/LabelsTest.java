@@ -31,13 +31,13 @@ class LabelsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "0", "site", "example.org/tier_2-b", "a.", "9/9"})
-    void keysThatAreAllowed(String key) {
+    void validKeysAreAccepted(String key) {
         assertEquals("x", labels(key, "x").values().get(key));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "-a", ".a", "/a", "_a", "A", "a b", "a=b", "a,b", "!a", "ä", "a\n"})
-    void keysThatAreNot(String key) {
+    void invalidKeysAreRejected(String key) {
         String message = refused(Map.of(key, "x"));
         assertTrue(message.contains("1..63 of a-z"), message);
         assertTrue(message.chars().allMatch(c -> c >= ' ' && c <= '~'), message);
@@ -54,7 +54,7 @@ class LabelsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", " ", "a b", "A=B,c!", "~"})
-    void valuesThatAreAllowed(String value) {
+    void validValuesAreAccepted(String value) {
         assertEquals(value, labels("a", value).values().get("a"));
     }
 
@@ -66,7 +66,7 @@ class LabelsTest {
     }
 
     @Test
-    void sixteenAreAllowed() {
+    void sixteenLabelsAreAllowed() {
         var values = new TreeMap<String, String>();
         IntStream.range(0, 16).forEach(i -> values.put("k" + i, ""));
         assertEquals(16, new Labels(values).values().size());
@@ -96,7 +96,7 @@ class LabelsTest {
                 "none=            | true",
                 "site=            | false"
             })
-    void aSelectorChoosesWhatFitsEveryTerm(String selector, boolean chosen) {
+    void selectorMatchesOnlyIfEveryTermMatches(String selector, boolean chosen) {
         var labels = labels("site", "a", "note", "x=y", "none", "");
         assertEquals(chosen, LabelSelector.parse(selector).matches(labels));
     }
@@ -135,7 +135,7 @@ class LabelsTest {
 
     /** What is said of each term, said of all at once, and the opposite of each term. */
     @SeededTest(50)
-    void termsAreJoinedByAndAndHaveOpposites(long seed) {
+    void termsAreJoinedByAndAndCanBeNegated(long seed) {
         var random = new SplittableRandom(seed);
         var values = new TreeMap<String, String>();
         for (int i = random.nextInt(4); i > 0; i--) {

@@ -29,7 +29,7 @@ class ReplyKeyIndexTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4})
-    void whatMayBeConfusedIsFoundInTheOrderOfTheKeys(long seed) {
+    void ambiguousKeysAreFoundInKeyOrder(long seed) {
         var random = new Random(seed);
         List<ReplyKey> keys = new ArrayList<>();
         var replies = new ReplyKeyIndex();
@@ -52,7 +52,7 @@ class ReplyKeyIndexTest {
 
     /** Each compared with each other one, this would take minutes. */
     @Test
-    void oneMachineMayHaveAMemberOnEachPort() {
+    void oneHostMayHaveAMemberOnEachPort() {
         SortedMap<Integer, Member> members = new TreeMap<>();
         for (int port = 1; port < 60_000; port++) {
             members.put(port, member(port, port));

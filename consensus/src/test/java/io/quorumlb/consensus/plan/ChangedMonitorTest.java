@@ -27,7 +27,7 @@ class ChangedMonitorTest {
     }
 
     @Test
-    void oneThatFailsEverybodyTakesNobodyOut() {
+    void monitorThatFailsAllMembersRemovesNone() {
         PoolFixture web = changed(4);
         web.see(PoolFixture.DOWN, 1, 2, 3, 4);
         var held = assertInstanceOf(Plan.Held.class, web.plan());
@@ -41,7 +41,7 @@ class ChangedMonitorTest {
     }
 
     @Test
-    void oneThatFailsFewTakesThemOutWhenAllHaveBeenAsked() {
+    void monitorThatFailsFewMembersRemovesThemAfterAllAreProbed() {
         PoolFixture web = changed(4);
         web.see(PoolFixture.DOWN, 2);
         web.moment = PoolView.Phase.UNTRIED;
@@ -53,7 +53,7 @@ class ChangedMonitorTest {
     }
 
     @Test
-    void onceItHasBeenPassedWhatAllSeeDeadGoesAtOnce() {
+    void unanimousFailureAppliesAtOnceAfterTheTrial() {
         PoolFixture web = changed(4);
         web.moment = PoolView.Phase.UNTRIED;
         assertInstanceOf(Plan.Keep.class, web.plan());
@@ -69,7 +69,7 @@ class ChangedMonitorTest {
 
     /** After a standstill nobody has a fresh word for a moment. */
     @Test
-    void whereNobodyKnowsItHasNotBeenPassed() {
+    void monitorStaysUntriedWithoutObservations() {
         PoolFixture web = changed(4);
         web.see(PoolFixture.UNDECIDED, 1, 2, 3);
         assertInstanceOf(Plan.Keep.class, web.plan());
@@ -82,7 +82,7 @@ class ChangedMonitorTest {
     }
 
     @Test
-    void anOverrideLetsItTakeThemOut() {
+    void overrideLetsAnUntriedMonitorRemoveMembers() {
         PoolFixture web = changed(2);
         web.see(PoolFixture.DOWN, 1, 2);
         web.override(Guard.MASS_FAILURE);
@@ -109,7 +109,7 @@ class ChangedMonitorTest {
     }
 
     @Test
-    void beforeTheFirstLevelItCountsAtOnce() {
+    void monitorHasNoTrialAtFeatureLevelZero() {
         PoolFixture web = PoolFixture.up(2);
         web.apply(Command.setPoolMonitor("web", OTHER));
         assertFalse(web.pool().monitorUntried());

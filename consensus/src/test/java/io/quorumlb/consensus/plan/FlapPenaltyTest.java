@@ -20,7 +20,7 @@ class FlapPenaltyTest {
     }
 
     @Test
-    void itHalvesEveryHalfLife() {
+    void penaltyHalvesEveryHalfLife() {
         FlapPenalty once = FlapPenalty.NONE.flipped(USUAL);
         assertEquals(1000, once.points());
         assertEquals(500, once.after(Duration.ofMinutes(1), USUAL).points(), 1e-9);
@@ -29,7 +29,7 @@ class FlapPenaltyTest {
     }
 
     @Test
-    void twoFailuresAndRecoveriesAreForgivenTheThirdFailureIsNot() {
+    void thirdFailureSuppressesTheMember() {
         Duration apart = Duration.ofSeconds(3);
         assertFalse(flips(4, apart).heldDown());
         assertTrue(flips(5, apart).heldDown());
@@ -45,7 +45,7 @@ class FlapPenaltyTest {
     }
 
     @Test
-    void howeverLongItFlappedItIsBackAfterABoundedTime() {
+    void suppressionTimeIsBounded() {
         FlapPenalty held = flips(10_000, Duration.ofMillis(100));
         assertEquals(2 * 4000 + 1000, held.points());
         assertFalse(held.after(Duration.ofSeconds(156), USUAL).heldDown(), "2.6 half-lives");

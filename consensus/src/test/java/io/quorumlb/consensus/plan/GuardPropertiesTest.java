@@ -26,7 +26,7 @@ class GuardPropertiesTest {
     private static final int STEPS_MAX = 5;
 
     @SeededTest(60)
-    void whateverIsSeenAndAskedFor(long seed) {
+    void guardInvariantsHoldForRandomObservationsAndWrites(long seed) {
         var random = new SplittableRandom(seed);
         PoolFixture pool = PoolFixture.up(MEMBERS);
         if (random.nextInt(3) == 0) {

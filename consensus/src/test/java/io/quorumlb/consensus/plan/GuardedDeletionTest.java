@@ -53,7 +53,7 @@ class GuardedDeletionTest {
     }
 
     @Test
-    void anOverrideLetsItGo() {
+    void overrideAllowsDeletingTheLastMember() {
         PoolFixture web = served(1);
         web.override(Guard.MASS_FAILURE);
         assertTrue(refused(web, delete(1)).contains("be1"), "another guard's override does not help");
@@ -64,7 +64,7 @@ class GuardedDeletionTest {
     }
 
     @Test
-    void oneOfTwoGoesAndThenTheOtherDoesNot() {
+    void onlyOneOfTwoMembersCanBeDeleted() {
         PoolFixture web = served(2);
         web.apply(delete(1));
         assertTrue(refused(web, delete(2)).contains("be1, be2"), "before the first has left the table");
@@ -73,7 +73,7 @@ class GuardedDeletionTest {
     }
 
     @Test
-    void aBatchIsAskedAsOne() {
+    void batchIsCheckedAsAWhole() {
         PoolFixture web = served(3);
         String words = refused(web, new Command.Batch(List.of(delete(1), delete(3))));
         assertTrue(words.contains("deleting be1, be3") && words.contains("leave be2 to receive traffic"), words);
@@ -88,7 +88,7 @@ class GuardedDeletionTest {
     }
 
     @Test
-    void whoTakesNoTrafficGoesAtOnce() {
+    void memberWithoutTrafficIsDeletedAtOnce() {
         PoolFixture web = served(3);
         web.see(PoolFixture.DOWN, 1);
         web.commit();
@@ -96,7 +96,7 @@ class GuardedDeletionTest {
     }
 
     @Test
-    void aServiceThatGoesAsAWholeGoesAtOnce() {
+    void wholeServiceIsDeletedAtOnce() {
         PoolFixture web = served(2);
         web.apply(new Command.Batch(
                 List.of(new Command.DeleteListener("www"), delete(1), delete(2), new Command.DeletePool("web"))));
@@ -104,7 +104,7 @@ class GuardedDeletionTest {
     }
 
     @Test
-    void aPoolThatNobodyUsesIsNotGuarded() {
+    void unusedPoolIsNotGuarded() {
         PoolFixture web = served(1);
         web.apply(new Command.DeleteListener("www"));
         web.apply(delete(1));
@@ -130,7 +130,7 @@ class GuardedDeletionTest {
     }
 
     @Test
-    void beforeTheFirstLevelNobodyAsks() {
+    void deletionIsNotGuardedAtFeatureLevelZero() {
         PoolFixture web = PoolFixture.up(1);
         web.apply(new Command.CreateListener(
                 "web", TestObjects.listener(0, "www", IpAddress.parse("192.0.2.10"), Protocol.TCP, 80, 0)));

@@ -28,7 +28,7 @@ class GuardsTest {
     }
 
     @Test
-    void whatEverybodySeesDeadGoesAtOnceHoweverMuchItIs() {
+    void unanimousFailureAppliesAtOnceAtAnySize() {
         pool.see(PoolFixture.DOWN, 1, 2, 3, 4);
         assertEquals(List.of(), PoolFixture.codes(pool.commit()));
         assertEquals(List.of(), pool.eligible());
@@ -45,14 +45,14 @@ class GuardsTest {
     }
 
     @Test
-    void halfDownAgainstAFreshVoterGoes() {
+    void halfDownAgainstAFreshVoterIsApplied() {
         pool.dispute(1, 2);
         pool.commit();
         assertEquals(List.of(3, 4), pool.eligible());
     }
 
     @Test
-    void ofAMassFailureThoseGoOnWhichAllAgree() {
+    void massFailureRemovesOnlyUnanimouslyDownMembers() {
         pool.dispute(1, 2);
         pool.see(PoolFixture.DOWN, 3);
         assertEquals(List.of("mass-failure-held"), PoolFixture.codes(pool.commit()));
@@ -64,7 +64,7 @@ class GuardsTest {
     }
 
     @Test
-    void whatWentDownAMomentAgoCounts() {
+    void recentFailuresCountTowardsAMassFailure() {
         pool.see(PoolFixture.DOWN, 1, 2);
         pool.commit();
         pool.recentlyDown.put(1, 1);
@@ -77,7 +77,7 @@ class GuardsTest {
     }
 
     @Test
-    void whatCameBackSinceDoesNotCount() {
+    void recoveredMembersDoNotCountTowardsAMassFailure() {
         pool.recentlyDown.put(1, 1);
         pool.recentlyDown.put(2, 1);
         pool.dispute(3);
@@ -118,7 +118,7 @@ class GuardsTest {
     }
 
     @Test
-    void aYoungDisputeWaitsAMomentForOthersToFollow() {
+    void recentDisagreementDelaysTheChangeBriefly() {
         pool.dispute(1);
         pool.young.add(1);
         assertEquals(List.of("disputed"), pool.held());
@@ -150,7 +150,7 @@ class GuardsTest {
     }
 
     @Test
-    void tooSoonWaitsWithHealthButNotWithTheConfiguration() {
+    void minimumIntervalDelaysHealthChangesButNotConfiguration() {
         pool.moment = PoolView.Phase.TOO_SOON;
         pool.see(PoolFixture.DOWN, 1);
         assertEquals(List.of("generation-interval"), pool.held());
@@ -174,7 +174,7 @@ class GuardsTest {
     }
 
     @Test
-    void betterAFlappingMemberThanNobody() {
+    void flappingMemberServesIfNoOtherIsEligible() {
         pool.see(PoolFixture.DOWN, 1, 2, 3, 4);
         pool.commit();
         pool.flapping.add(1);
@@ -214,7 +214,7 @@ class GuardsTest {
     }
 
     @Test
-    void panicLetsNobodyInWhoIsNotEnabled() {
+    void panicAdmitsOnlyEnabledMembers() {
         pool.guards(panicBelow(100));
         pool.drain(1);
         pool.see(PoolFixture.DOWN, 2);
@@ -223,7 +223,7 @@ class GuardsTest {
     }
 
     @Test
-    void whatPanicLetInIsNotHealthyBecauseNobodyKnows() {
+    void unobservedMemberAdmittedByPanicIsNotHealthy() {
         pool.guards(panicBelow(60));
         pool.see(PoolFixture.DOWN, 1, 2);
         Plan.Commit begins = pool.commit();
@@ -238,14 +238,14 @@ class GuardsTest {
     }
 
     @Test
-    void oneOfTwoMayBeDrainedAtOnce() {
+    void oneOfTwoMembersMayBeDrainedAtOnce() {
         PoolFixture two = PoolFixture.up(2);
         two.drain(1);
         assertEquals(512, two.commit().movement().moved());
     }
 
     @Test
-    void drainingMoreThanTheGuardAllowsIsHeldAndHealthGoesOn() {
+    void excessiveDrainIsHeldWhileHealthChangesApply() {
         pool.drain(1, 2, 3);
         assertEquals(List.of("disruption-held"), pool.held());
         assertTrue(pool.plan().holds().getFirst().detail().contains("move 768 of 1024 slots"));
@@ -281,7 +281,7 @@ class GuardsTest {
     }
 
     @Test
-    void deletedMembersGoWhateverIsHeld() {
+    void deletedMembersAreRemovedDespiteHeldChanges() {
         PoolFixture eight = PoolFixture.up(8);
         eight.apply(Command.setMemberWeight("web", "be1", 100));
         eight.apply(new Command.DeleteMember("web", "be2"));
@@ -309,7 +309,7 @@ class GuardsTest {
     }
 
     @Test
-    void recoveriesMoveWhatTheyMove() {
+    void recoveriesAreExemptFromTheDisruptionGuard() {
         pool.see(PoolFixture.DOWN, 1, 2, 3);
         pool.commit();
         pool.see(PoolFixture.UP, 1, 2, 3);

@@ -32,7 +32,7 @@ class HeldMembersTest {
     }
 
     @Test
-    void heldDownGoesAlthoughAllSeeItUpAndComesBackAfterwards() {
+    void heldDownMemberIsRemovedDespiteUpVotesAndReturnsAfterwards() {
         hold(Health.DOWN, 1);
         Plan.Commit commit = pool.commit();
         assertEquals(List.of(2, 3, 4), pool.eligible());
@@ -51,7 +51,7 @@ class HeldMembersTest {
     }
 
     @Test
-    void whatIsSeenWhileItIsHeldRulesAfterwards() {
+    void observationsDuringAHoldApplyAfterIt() {
         hold(Health.DOWN, 1);
         pool.commit();
         pool.see(PoolFixture.DOWN, 1);
@@ -75,7 +75,7 @@ class HeldMembersTest {
     }
 
     @Test
-    void heldUpStaysInAlthoughAllSeeItDownAndGoesAfterwards() {
+    void heldUpMemberStaysDespiteDownVotesAndIsRemovedAfterwards() {
         hold(Health.UP, 1);
         pool.see(PoolFixture.DOWN, 1);
         assertInstanceOf(Plan.Keep.class, pool.plan());
@@ -86,7 +86,7 @@ class HeldMembersTest {
     }
 
     @Test
-    void heldUpComesInAlthoughNobodyHasSeenItUp() {
+    void heldUpMemberIsAdmittedWithoutUpVotes() {
         pool.see(PoolFixture.DOWN, 1);
         pool.commit();
         pool.flapping.add(1);
@@ -107,7 +107,7 @@ class HeldMembersTest {
     }
 
     @Test
-    void everyRulingHasItsReason() {
+    void everyEligibilityHasAReason() {
         pool.apply(Command.setMemberWeight("web", "be2", 0));
         assertEquals(EligibilityReason.WEIGHT_ZERO, ruling(2));
         pool.apply(Command.setMemberCeiling("web", "be3", 0));

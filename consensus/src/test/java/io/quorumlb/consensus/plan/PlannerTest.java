@@ -93,7 +93,7 @@ class PlannerTest {
     }
 
     @Test
-    void theFirstGenerationStartsWithEverybodyDown() {
+    void firstGenerationStartsWithAllMembersDown() {
         fourMembers();
         Plan.Commit commit = commit(plan());
         assertEquals(1, commit.command().number());
@@ -126,7 +126,7 @@ class PlannerTest {
     }
 
     @Test
-    void undecidedKeepsWhateverWasCommitted() {
+    void undecidedMemberKeepsItsCommittedState() {
         fourUp();
         keeps(plan(UNDECIDED, UP, UNDECIDED, UP));
         keeps(plan());

@@ -91,7 +91,7 @@ class PoolUpgradeTest {
     }
 
     @Test
-    void whileItWaitsNothingChanges() {
+    void pendingUpgradeChangesNothing() {
         PoolGeneration before = last();
         long revision = state().revision();
         assertInstanceOf(Outcome.Done.class, asked(HashAlgoVersion.V2, 4096));
@@ -118,7 +118,7 @@ class PoolUpgradeTest {
     }
 
     @Test
-    void aSmallerTableBreaksWhatThePlanSays() {
+    void smallerTableBreaksThePredictedConnections() {
         upgraded(HashAlgoVersion.V2, 4096);
         endHandover();
         SlotTable before = last().build();
@@ -135,7 +135,7 @@ class PoolUpgradeTest {
 
     /** What began in between is remembered by the switches, if its slot leads to them. */
     @Test
-    void aWayBackWithinTheHandoverAsksTheSwitchesForAllThatHadMoved() {
+    void revertDuringTheHandoverTracksAllMovedSlots() {
         SlotTable first = last().build();
         upgraded(HashAlgoVersion.V2, 4096);
         SlotTable larger = last().build();
@@ -164,7 +164,7 @@ class PoolUpgradeTest {
     }
 
     @Test
-    void itIsCancelledAndThenCannotComeIntoUse() {
+    void cancelledUpgradeCannotBeActivated() {
         asked(HashAlgoVersion.V1, 2048);
         Command.CommitGeneration late =
                 UpgradePlan.of(state(), generations(), HashAlgoVersion.V1, 2048).command();
@@ -179,7 +179,7 @@ class PoolUpgradeTest {
     }
 
     @Test
-    void itIsGivenUpAfterTenMinutes() {
+    void pendingUpgradeExpiresAfterTenMinutes() {
         web.apply(new Command.AdvanceClock(1_000));
         asked(HashAlgoVersion.V1, 2048);
         web.apply(new Command.AdvanceClock(1_000 + 10 * MINUTES - 1));
@@ -190,7 +190,7 @@ class PoolUpgradeTest {
     }
 
     @Test
-    void whatCannotBeBuiltIsRefusedAtOnce() {
+    void unbuildableTableIsRejectedAtOnce() {
         assertEquals(
                 "slots 1000: expected a power of two in 256..65536",
                 assertInstanceOf(Outcome.Rejected.class, asked(HashAlgoVersion.V2, 1000))
@@ -201,7 +201,7 @@ class PoolUpgradeTest {
     }
 
     @Test
-    void takingBackTheRevisionThatAskedForItAsksForTheFormerTable() {
+    void undoOfAnUpgradeRequestsTheFormerTable() {
         asked(HashAlgoVersion.V1, 2048);
         long revision = state().revision();
         web.apply(
@@ -217,7 +217,7 @@ class PoolUpgradeTest {
     }
 
     @Test
-    void takingItBackWhileItWaitsCancelsIt() {
+    void undoCancelsAPendingUpgrade() {
         asked(HashAlgoVersion.V1, 2048);
         var undone = assertInstanceOf(UndoPlan.Possible.class, UndoPlanner.of(state(), state().revision()));
         assertEquals(

@@ -186,7 +186,7 @@ class RetiredMembersTest {
     }
 
     @Test
-    void aDrainThatCannotEndInDeletionIsEndedOnceItCan() {
+    void blockedDrainDeadlineDeletesOncePossible() {
         done(new Command.SetFeatureLevel(1));
         fiveUp(HashAlgoVersion.V2);
         done(new Command.CreateListener(
@@ -205,7 +205,7 @@ class RetiredMembersTest {
     }
 
     @Test
-    void aRefusalNamesTheMemberThatWasToGo() {
+    void rejectionNamesTheMemberToDelete() {
         fiveUp(HashAlgoVersion.V2);
         done(delete("be4"));
         refused(Cause.LIMIT, "deleting member 'be2' would", delete("be2"));

@@ -109,7 +109,7 @@ class VerdictsTest {
     }
 
     @Test
-    void anObserverCountsOnceWithWhatItSawLast() {
+    void onlyTheLatestObservationOfANodeCounts() {
         Observation old = seen(1, Health.DOWN, Duration.ofSeconds(2));
         Observation young = seen(1, Health.UP, Duration.ofSeconds(1));
         Observation second = seen(2, Health.UP, NOW);

@@ -39,14 +39,14 @@ class YearsOfChangesTest {
     }
 
     @Test
-    void days() {
+    void stateStaysBoundedForDays() {
         lives(3, BusyCluster.withFewIdsLeft(1));
     }
 
     @Test
     @Tag("long")
     @Timeout(3_600)
-    void fiveYears() {
+    void stateStaysBoundedForFiveYears() {
         lives(5 * 365, BusyCluster.young(System.nanoTime()));
     }
 }

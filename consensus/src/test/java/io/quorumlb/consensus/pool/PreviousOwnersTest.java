@@ -103,7 +103,7 @@ class PreviousOwnersTest {
     }
 
     @Test
-    void withoutAHandoverThereAreNone() {
+    void noPreviousOwnersExistWithoutAHandover() {
         next(0, Member.IN, Member.IN, Member.IN);
         next(0, Member.DRAINED, Member.IN, Member.IN);
         assertTrue(elders().isEmpty());
@@ -112,7 +112,7 @@ class PreviousOwnersTest {
     }
 
     @Test
-    void whoHadASlotFirstIsItsElderWhateverComesAfter() {
+    void firstOwnerStaysThePreviousOwnerThroughLaterChanges() {
         SlotTable first = next(0, Member.IN, Member.IN, Member.IN);
         SlotTable drained = next(1, Member.DRAINED, Member.IN, Member.IN);
         assertEquals(owners(first), keeping(drained));
@@ -124,7 +124,7 @@ class PreviousOwnersTest {
     }
 
     @Test
-    void aMemberThatDiesIsNobodysElder() {
+    void failedMemberIsNoPreviousOwner() {
         next(0, Member.IN, Member.IN, Member.IN);
         next(1, Member.DOWN, Member.IN, Member.IN);
         assertTrue(elders().isEmpty());
@@ -134,7 +134,7 @@ class PreviousOwnersTest {
     }
 
     @Test
-    void anElderThatIsDeletedAfterItsDrainOrDiesIsFollowedByTheOwner() {
+    void deletedOrFailedPreviousOwnerIsReplacedByTheOwner() {
         for (Member end : List.of(Member.DELETED, Member.ABSENT, Member.DOWN)) {
             generations.clear();
             next(0, Member.DRAINED, Member.IN, Member.IN);
@@ -152,7 +152,7 @@ class PreviousOwnersTest {
     }
 
     @Test
-    void whoIsDeletedWhileItServesKeepsItsConnections() {
+    void memberDeletedWhileServingKeepsItsConnections() {
         for (Member end : List.of(Member.DELETED, Member.ABSENT)) {
             generations.clear();
             SlotTable first = next(0, Member.IN, Member.IN, Member.IN);
@@ -175,7 +175,7 @@ class PreviousOwnersTest {
     }
 
     @Test
-    void whoIsCreatedAgainAndDiesIsLost() {
+    void recreatedMemberThatFailsLosesItsConnections() {
         next(0, Member.IN, Member.IN, Member.IN);
         next(1, Member.DELETED, Member.IN, Member.IN);
         next(1, Member.IN, Member.IN, Member.IN);
@@ -185,7 +185,7 @@ class PreviousOwnersTest {
     }
 
     @Test
-    void onceConnectionsAreRememberedAnUnknownOneGoesWithItsSlot() {
+    void untrackedConnectionFollowsItsSlotAfterLearning() {
         next(0, Member.IN, Member.IN, Member.IN);
         SlotTable drained = next(1, Member.DRAINED, Member.IN, Member.IN);
         SortedSet<Integer> moved = moved();

@@ -102,7 +102,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void oneOfANewerVersionIsRefusedByItsLevel() throws IOException {
+    void backupOfANewerVersionIsRejectedWithItsLevel() throws IOException {
         var header = new BackupHeader("test", "n1", Instant.EPOCH, 7, 1, FeatureLevel.known() + 1, List.of());
         var newer = BackupFile.of(header, new byte[0]);
         var refusal = assertThrows(IOException.class, () -> ClusterBootstrap.restore(directory.resolve("n1"), newer));
@@ -171,7 +171,7 @@ class ClusterBootstrapTest {
 
     /** Entries go on from the number of the backup: who follows the log is not told old numbers for new entries. */
     @Test
-    void nodesWithTheSameBackupAreOneClusterThatGoesOnFromIt() throws Exception {
+    void nodesRestoredFromOneBackupFormOneCluster() throws Exception {
         ClusterState state = RandomCommands.state(5, 300);
         BackupFile backup = backup(state, 4_711);
         try (TestCluster cluster = restored(backup)) {
@@ -193,7 +193,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void theLastOfThreeGoesOnAloneAndKnowsNoneOfTheOthersAnyMore() throws Exception {
+    void recoveredSurvivorRunsAloneAndForgetsItsPeers() throws Exception {
         try (var cluster = new TestCluster(directory, TestCluster.SMALL).open()) {
             cluster.commit(new Command.SetFeatureLevel(FeatureLevel.known()));
             for (int i = 0; i < 60; i++) {

@@ -28,7 +28,7 @@ class DiskWatchTest {
     }
 
     @Test
-    void aDiskThatStoresSomethingEachTimeIsWell() {
+    void diskThatCompletesEveryWriteIsHealthy() {
         for (int entry = 1; entry <= 100; entry++) {
             look(Duration.ofMillis(900), entry, entry + 3);
         }
@@ -36,7 +36,7 @@ class DiskWatchTest {
     }
 
     @Test
-    void slowWritesAreToldOfOnceUntilThereWasNoneForAMinute() {
+    void slowWritesAreReportedOnceUntilAQuietMinute() {
         for (int entry = 1; entry <= 20; entry++) {
             look(Duration.ofSeconds(10), entry - 1, entry);
             look(Duration.ofMillis(1500), entry - 1, entry);
@@ -50,7 +50,7 @@ class DiskWatchTest {
     }
 
     @Test
-    void oneThatStoresNothingIsStuck() {
+    void diskThatCompletesNoWriteIsStuck() {
         look(Duration.ZERO, 4, 5);
         look(DiskMonitor.SLOW, 4, 6);
         assertHeard(DiskLatency.SLOW);

@@ -74,7 +74,7 @@ class FailingDiskTest {
     }
 
     @Test
-    void whatIsLeftIsEnoughToStart() throws Exception {
+    void nodeRestartsOnASmallDisk() throws Exception {
         try (var disk = SmallDisk.inMemory(directory.resolve("disk"), 24);
                 var cluster = new TestCluster(disk.path(), RaftTuning.DEFAULT).open()) {
             assertEquals(new Outcome.Done(1, 1), cluster.commit(TestCluster.segment(1)));
@@ -86,7 +86,7 @@ class FailingDiskTest {
 
     /** The leader's disk is the one that is full; once there is room again its log goes on as it was. */
     @Test
-    void theOthersGoOnWithoutANodeWhoseDiskIsFull() throws Exception {
+    void clusterContinuesWithoutANodeWhoseDiskIsFull() throws Exception {
         try (var disk = SmallDisk.inMemory(directory.resolve("disk"), 16);
                 var cluster = cluster(disk.path(), TestCluster.SMALL).open()) {
             TestNode full = cluster.nodes().getFirst();
@@ -142,7 +142,7 @@ class FailingDiskTest {
     /** A leader commits nothing that is not on its own disk: what {@code node.core} does at such a disk is done here by hand. */
     @Test
     @Tag("long")
-    void aLeaderWhoseDiskIsStuckCanStillGiveItsOfficeAway() throws Exception {
+    void leaderWithAStuckDiskCanTransferLeadership() throws Exception {
         try (var disk = SmallDisk.onLoop(directory.resolve("disk"), 32);
                 var cluster = cluster(disk.path(), RaftTuning.DEFAULT).open()) {
             TestNode stuck = cluster.nodes().getFirst();

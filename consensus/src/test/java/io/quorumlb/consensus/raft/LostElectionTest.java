@@ -26,7 +26,7 @@ class LostElectionTest {
     Path directory;
 
     @Test
-    void aNodeWhoseFirstEntryNobodyHasIsBroughtUpToDate() throws Exception {
+    void nodeWithAnUnreplicatedFirstEntryCatchesUp() throws Exception {
         try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT)) {
             for (TestNode node : cluster.nodes()) {
                 node.open();

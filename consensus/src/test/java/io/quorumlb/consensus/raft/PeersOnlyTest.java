@@ -23,7 +23,7 @@ class PeersOnlyTest {
     Path directory;
 
     @Test
-    void strangersNeitherWriteNorDeleteTheLogAndAreCounted() throws Exception {
+    void unauthenticatedClientsCannotWriteOrDeleteTheLogAndAreCounted() throws Exception {
         try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             cluster.commit(TestCluster.segment(1));
             TestNode leader = cluster.leader();

@@ -24,7 +24,7 @@ class PoisonTest {
 
     /** A third node may never hear that the entry is committed: then it has no leader and waits. */
     @Test
-    void anEntryThatNobodyCanReadStopsAMajorityAndChangesNothing() throws Exception {
+    void unreadableEntryStopsAMajorityAndChangesNothing() throws Exception {
         try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             cluster.commit(TestCluster.segment(1));
             TestNode leader = cluster.leader();
@@ -58,7 +58,7 @@ class PoisonTest {
     }
 
     @Test
-    void aVersionThatIsTooOldForTheClustersLevelSaysSo() throws Exception {
+    void versionTooOldForTheFeatureLevelIsReported() throws Exception {
         int next = FeatureLevel.known() + 1;
         Message raise = Message.valueOf(ByteString.copyFrom(
                 LogEntry.newBuilder().setSetFeatureLevel(next).build().toByteArray()));

@@ -192,7 +192,7 @@ class RaftMembershipTest {
     }
 
     @Test
-    void aNodeThatLostItsFolderIsTakenInAnew() throws Exception {
+    void nodeThatLostItsDirectoryRejoins() throws Exception {
         for (int i = 0; i < 30; i++) {
             write();
         }

@@ -34,7 +34,7 @@ class RatisLogTest {
     Path directory;
 
     @Test
-    void aCommitIsSeenByAllBeforeItsProposerHears() throws Exception {
+    void commitIsVisibleOnAllNodesBeforeTheProposalCompletes() throws Exception {
         try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             TestNode leader = cluster.leader();
             assertEquals(new ProposeOutcome.Committed(new Outcome.Done(1, 1)), leader.propose(TestCluster.segment(1)));
@@ -51,7 +51,7 @@ class RatisLogTest {
     }
 
     @Test
-    void allNodesTellTheSameTimeOfAGeneration() throws Exception {
+    void allNodesReportTheSameGenerationTime() throws Exception {
         try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             cluster.commit(new Command.SetFeatureLevel(1));
             var monitor =
@@ -89,7 +89,7 @@ class RatisLogTest {
     }
 
     @Test
-    void anotherLeadsWhenTheLeaderIsGone() throws Exception {
+    void newLeaderIsElectedWhenTheLeaderStops() throws Exception {
         try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             TestNode first = cluster.leader();
             long term = first.leadership().term();
@@ -130,7 +130,7 @@ class RatisLogTest {
     }
 
     @Test
-    void leadershipIsNotHandedToANodeThatIsNotThere() throws Exception {
+    void leadershipTransferToAnAbsentNodeFails() throws Exception {
         try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             TestNode first = cluster.leader();
             TestNode gone = cluster.followers().getFirst();
@@ -174,7 +174,7 @@ class RatisLogTest {
     }
 
     @Test
-    void aClosedLogWritesNothingAndSaysSo() throws Exception {
+    void closedLogRejectsWrites() throws Exception {
         try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             TestNode leader = cluster.leader();
             RatisLog log = leader.log();

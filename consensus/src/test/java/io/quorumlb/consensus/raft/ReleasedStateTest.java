@@ -49,7 +49,7 @@ class ReleasedStateTest {
     /** The directories of three nodes are a cluster again, which goes on from where it was. */
     @ParameterizedTest
     @MethodSource("formats")
-    void itsNodesGoOn(ReleasedState released) throws Exception {
+    void releasedNodesStartAndCommit(ReleasedState released) throws Exception {
         released.unpack(directory);
         ClusterSnapshot last = released.state();
         try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT, ReleasedState.CLUSTER_ID).open()) {
@@ -71,7 +71,7 @@ class ReleasedStateTest {
     /** A snapshot says what the entries before it say, and so does the state after all of them. */
     @ParameterizedTest
     @MethodSource("formats")
-    void itsEntriesAndSnapshotsSayTheSame(ReleasedState released) throws Exception {
+    void releasedEntriesAndSnapshotsGiveTheSameState(ReleasedState released) throws Exception {
         released.unpack(directory);
         SnapshotStore.Snapshot snapshot = snapshot(directory.resolve("n1"));
         long at = snapshot.at().getIndex();
@@ -116,7 +116,7 @@ class ReleasedStateTest {
     /** Kinds that the released version did not have are for the recording of a later one. */
     @ParameterizedTest
     @MethodSource("formats")
-    void everyKindOfEntryIsThere(ReleasedState released) throws Exception {
+    void fixtureHasEveryKindOfEntry(ReleasedState released) throws Exception {
         released.unpack(directory);
         SortedSet<Integer> found = new TreeSet<>();
         SortedSet<GenerationFooting> footings = new TreeSet<>();

@@ -117,7 +117,7 @@ class StartFailureTest {
     }
 
     @Test
-    void anAddressOfAnotherMachineIsNamed() throws Exception {
+    void addressOfAnotherHostIsReported() throws Exception {
         peers.put(N1, "192.0.2.1:7000");
         String message = refused(directory, LogFault.OTHER);
         assertTrue(message.startsWith("Raft cannot listen on 192.0.2.1:7000"), message);
@@ -144,7 +144,7 @@ class StartFailureTest {
     }
 
     @Test
-    void whatIsDamagedOrGoneIsNamedWithTheWayBack() throws Exception {
+    void damagedOrMissingFileIsReportedWithTheRemedy() throws Exception {
         writeSomething(TestCluster.SMALL, 100);
 
         Path log = copy("changed");
@@ -189,7 +189,7 @@ class StartFailureTest {
     /** Before its first snapshot a node has all in its log. */
     @Test
     @Tag("long")
-    void aSnapshotThatSaysNothingIsMadeAnew() throws Exception {
+    void missingInitialSnapshotIsRebuiltFromTheLog() throws Exception {
         writeSomething(RaftTuning.DEFAULT, 5);
         for (Path snapshot : files(directory, "snapshot.*")) {
             Files.delete(snapshot);
@@ -202,7 +202,7 @@ class StartFailureTest {
     }
 
     @Test
-    void aSnapshotOfANewerVersionSaysWhatToStart() throws Exception {
+    void snapshotOfANewerVersionNamesTheRequiredVersion() throws Exception {
         writeSomething(TestCluster.SMALL, 50);
         int next = FeatureLevel.known() + 1;
         for (Path snapshot : files(directory.resolve("n1"), "snapshot\\.[0-9_]+")) {

@@ -54,7 +54,7 @@ class UnfinishedEntryTest {
 
     /** Wherever it stops, what was whole before stays, and what is cut begins at the same place. */
     @Test
-    void anyBeginningOfTheLastEntryIsCut() throws Exception {
+    void partialLastEntryIsTruncated() throws Exception {
         commitSome();
         byte[] whole = inUse(logs().getFirst());
         int end = written(whole);
@@ -109,7 +109,7 @@ class UnfinishedEntryTest {
     }
 
     @Test
-    void aSiteWithoutPowerStartsAgain() throws Exception {
+    void clusterRestartsAfterAPowerLoss() throws Exception {
         try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
             for (int i = 1; i <= COMMITS; i++) {
                 cluster.commit(TestCluster.segment(i));

@@ -93,7 +93,7 @@ class RevisionHistoryTest {
     }
 
     @Test
-    void aChangeThatIsTooLargeAloneIsNotKeptNorWhatWasBeforeIt() {
+    void oversizedChangeIsDroppedWithAllEarlierOnes() {
         int objects = (int) (RevisionHistory.BYTES_MAX / ONE_BYTES);
         change(objects);
         assertEquals(1, history.revisions().size(), "what is new takes little");

@@ -63,7 +63,7 @@ class EarlierVersionTest {
     }
 
     @Test
-    void itsEntriesMeanTheSame() {
+    void entriesOfAnEarlierVersionKeepTheirMeaning() {
         assertEquals(
                 commands(),
                 ENTRIES.stream()
@@ -73,7 +73,7 @@ class EarlierVersionTest {
     }
 
     @Test
-    void itsSnapshotIsTheStateWithObjectsOfNoRevision() throws Exception {
+    void snapshotOfAnEarlierVersionLoadsWithoutObjectRevisions() throws Exception {
         ClusterState state = ClusterState.empty();
         for (Command command : commands()) {
             state = StateMachine.apply(state, command).state();

@@ -57,7 +57,7 @@ class EveryCommandTest {
     }
 
     @Test
-    void comesBackEqual() {
+    void everyCommandRoundTrips() {
         SortedMap<String, Command> examples = examples();
         var kinds = new TreeSet<String>();
         kinds(Command.class).forEach(type -> kinds.add(type.getSimpleName()));

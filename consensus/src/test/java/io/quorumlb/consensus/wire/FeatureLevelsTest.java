@@ -66,7 +66,7 @@ class FeatureLevelsTest {
             3 | word: NEW new: 1
             3 | parts { words: [OLD, NEW] }
             """)
-    void theHighestOfAllThatIsSetIsNeeded(int level, String text) throws Exception {
+    void entryNeedsTheHighestLevelOfItsFields(int level, String text) throws Exception {
         var message = DynamicMessage.newBuilder(later());
         TextFormat.merge(text, message);
         assertEquals(level, FeatureLevels.required(message.build()));

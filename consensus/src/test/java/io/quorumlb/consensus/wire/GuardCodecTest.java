@@ -24,7 +24,7 @@ class GuardCodecTest {
     }
 
     @Test
-    void aSnapshotFromBeforeThereWereGuardsHasTheUsualOnes() {
+    void snapshotWithoutGuardsGetsTheDefaults() {
         ClusterSnapshot.Builder old = SnapshotCodec.toWire(RandomCommands.state(3, 400)).toBuilder();
         old.getPoolsBuilderList().forEach(pool -> pool.clearGuards().clearOverride());
         old.getGenerationsBuilderList()
@@ -42,7 +42,7 @@ class GuardCodecTest {
     }
 
     @Test
-    void anEntryFromBeforeThereWereGuardsSaysNoCause() {
+    void entryWithoutGuardsHasNoCause() {
         var entry = LogEntry.newBuilder()
                 .setCommitGeneration(
                         CommitGeneration.newBuilder().setPoolId(1).setNumber(1).setExpectedDigest("ab".repeat(32)))
@@ -53,7 +53,7 @@ class GuardCodecTest {
     }
 
     @Test
-    void whatIsAbsentStaysAsItWas() {
+    void absentSettingIsUnchanged() {
         var before = new PoolGuards(
                 70, 30, 20, new PoolGuards.Flapping(9000, 100, Duration.ofSeconds(5)), Duration.ZERO, Duration.ZERO);
         assertEquals(before, GuardCodec.fromWire(nothing().build(), before));

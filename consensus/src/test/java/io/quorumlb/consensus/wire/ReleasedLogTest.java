@@ -39,7 +39,7 @@ class ReleasedLogTest {
     }
 
     @Test
-    void whatIsNewerThanAReleaseSaysFromWhichLevelOn() throws IOException {
+    void fieldNewerThanAReleaseDeclaresItsLevel() throws IOException {
         int releases = 0;
         for (FileDescriptorSet api = released(0); api.getFileCount() > 0; api = released(releases)) {
             assertEquals(List.of(), wrong(api, releases));
@@ -49,7 +49,7 @@ class ReleasedLogTest {
     }
 
     @Test
-    void whatSaysNothingIsNamedWithWhatToWrite() throws IOException {
+    void fieldWithoutALevelIsReportedWithTheRemedy() throws IOException {
         FileDescriptorSet.Builder before = released(0).toBuilder();
         before.getFileBuilderList()
                 .forEach(file -> file.getMessageTypeBuilderList().stream()

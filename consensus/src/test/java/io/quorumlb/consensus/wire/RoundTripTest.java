@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class RoundTripTest {
     @SeededTest(20)
-    void commandsAndOutcomesComeBackEqual(long seed) {
+    void commandsAndOutcomesRoundTrip(long seed) {
         RandomCommands source = new RandomCommands(seed);
         ClusterState state = ClusterState.empty();
         for (int i = 0; i < 200; i++) {
@@ -80,7 +80,7 @@ class RoundTripTest {
     }
 
     @SeededTest(20)
-    void snapshotsComeBackEqual(long seed) throws Exception {
+    void snapshotsRoundTrip(long seed) throws Exception {
         ClusterState state = RandomCommands.state(seed, 400);
         byte[] bytes = SnapshotCodec.toWire(state).toByteArray();
         ClusterState back = SnapshotCodec.fromWire(ClusterSnapshot.parseFrom(bytes));
@@ -92,7 +92,7 @@ class RoundTripTest {
     }
 
     @SeededTest(20)
-    void objectsComeBackEqualButForTheIdsThatNamesStandFor(long seed) {
+    void objectsRoundTripExceptForResolvedIds(long seed) {
         var model = RandomCommands.state(seed, 400).model();
         model.segments().values().forEach(it -> assertEquals(it, ModelCodec.fromWire(ModelCodec.toWire(it))));
         model.pools().values().forEach(it -> assertEquals(it, ModelCodec.fromWire(ModelCodec.toWire(it))));

@@ -19,7 +19,7 @@ class FlowMapTest {
     private static final int SLOTS = 40;
 
     @SeededTest(200)
-    void isAsATreeMap(long seed) {
+    void behavesLikeATreeMap(long seed) {
         var random = new Random(seed);
         SortedMap<FlowKey, Integer> tree = random(random);
         FlowMap<Integer> map = FlowMap.of(tree);
@@ -49,7 +49,7 @@ class FlowMapTest {
     }
 
     @SeededTest(200)
-    void sortsWhatKnowsItsKey(long seed) {
+    void sortsFlowsByKey(long seed) {
         var random = new Random(seed);
         SortedMap<FlowKey, Flow> tree = new TreeMap<>();
         random(random).forEach((key, value) -> tree.put(key, new Flow(key, value, List.of())));
@@ -69,7 +69,7 @@ class FlowMapTest {
     }
 
     @Test
-    void anEmptyOneHasNoFirst() {
+    void emptyMapHasNoFirstFlow() {
         assertThrows(NoSuchElementException.class, () -> FlowMap.empty().firstKey());
         assertThrows(NoSuchElementException.class, () -> FlowMap.empty().lastKey());
         assertThrows(

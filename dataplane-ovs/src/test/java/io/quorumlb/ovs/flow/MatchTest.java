@@ -45,7 +45,7 @@ class MatchTest {
     }
 
     @Test
-    void writesAddressesOfVersion6() {
+    void writesIpv6Addresses() {
         Match udp = Match.of().with(Field.ETH_TYPE, 0x86dd).with(Field.IP_PROTO, 17);
         assertEquals("udp6", udp.toString());
         assertEquals(
@@ -82,7 +82,7 @@ class MatchTest {
     }
 
     @Test
-    void refusesWhatCannotMatch() {
+    void rejectsImpossibleMatches() {
         assertThrows(IllegalArgumentException.class, () -> VIP.with(Field.TCP_DST, 81));
         assertThrows(IllegalArgumentException.class, () -> Match.of().with(Field.TCP_DST, 65536));
         assertThrows(IllegalArgumentException.class, () -> Match.of().with(Field.REG0, 1, 0));

@@ -39,13 +39,13 @@ class BridgeTypesTest {
     }
 
     @Test
-    void saysNothingIfAllIsAsWanted() {
+    void matchingBridgeHasNoDifferences() {
         assertEquals(List.of(), form.differences(DatapathType.NETDEV, PortType.AF_XDP, List.of("x-uplink")));
         assertEquals(List.of(), form.differences(DatapathType.NETDEV, PortType.AF_PACKET, List.of("x-p2")));
     }
 
     @Test
-    void namesEachDifferenceAndWhatToDo() {
+    void reportsEachDifferenceWithItsRemedy() {
         assertEquals(
                 List.of(
                         "datapath type is netdev, expected system; set the bridge's datapath_type=system or change"
@@ -60,7 +60,7 @@ class BridgeTypesTest {
     }
 
     @Test
-    void asksARealSwitch(@TempDir Path directory) throws Exception {
+    void queriesARealSwitch(@TempDir Path directory) throws Exception {
         var bridge = new OvsBridge(directory, PrivateSwitch.BRIDGE);
         assertThrows(DatapathException.class, () -> BridgeTypes.read(bridge));
         try (var _ = new PrivateSwitch(directory)) {

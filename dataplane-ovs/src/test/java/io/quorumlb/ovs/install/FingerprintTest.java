@@ -81,7 +81,7 @@ class FingerprintTest {
     }
 
     @Test
-    void theHashesAreThoseOfTheFormulasWhateverTheMacAddresses() throws DatapathException {
+    void hashesMatchTheFormulasForAnyMacAddresses() throws DatapathException {
         try (var datapath = open()) {
             datapath.install(delta(datapath));
             Fingerprint one = datapath.fingerprint(ROUTER, OWN);
@@ -104,7 +104,7 @@ class FingerprintTest {
 
     /** A node whose switch lacks what the cluster has committed leaves service: a question that never arrived is no reason. */
     @Test
-    void aSwitchThatCannotBeAskedIsNotOneWithoutTheDatapathsHash() throws DatapathException, IOException {
+    void unreachableSwitchIsNotMistakenForOneWithoutTheDatapathHash() throws DatapathException, IOException {
         Path socket = directory.resolve(PrivateSwitch.BRIDGE + ".mgmt");
         Path elsewhere = directory.resolve("elsewhere.mgmt");
         try (var datapath = open()) {

@@ -48,7 +48,7 @@ class FlowMonitorTest {
     }
 
     @Test
-    void ownChangesAreNoNewsAndWhatOthersDoIsSaidOnceUntilSomebodyLooks()
+    void ownChangesAreIgnoredAndForeignOnesAreReportedOncePerDump()
             throws DatapathException, InterruptedException, IOException {
         try (var ovs = new PrivateSwitch(directory);
                 var datapath = open()) {

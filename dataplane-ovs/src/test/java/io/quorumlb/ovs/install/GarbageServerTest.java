@@ -64,7 +64,7 @@ class GarbageServerTest {
 
     /** Answers that nobody takes were kept without a limit. */
     @Test
-    void questionsWithoutEndFromASwitchThatTakesNoAnswersAreRefused() throws IOException {
+    void requestFloodFromASwitchThatDoesNotReadIsRejected() throws IOException {
         byte[] greeting = HexFormat.of().parseHex(GREETING);
         int question = 0xfff8;
         var flood = ByteBuffer.allocate(greeting.length + 120 * question).put(greeting);
@@ -84,7 +84,7 @@ class GarbageServerTest {
     }
 
     @Test
-    void afterGarbageTheNextCallConnectsAnew() throws IOException {
+    void nextCallReconnectsAfterGarbage() throws IOException {
         try (var server = server();
                 var datapath = datapath(Await.HANG)) {
             for (int call = 1; call <= 3; call++) {
@@ -97,7 +97,7 @@ class GarbageServerTest {
     }
 
     @Test
-    void silenceIsAnErrorInTime() throws IOException {
+    void silentServerTimesOut() throws IOException {
         try (var server = server();
                 var datapath = datapath(Duration.ofSeconds(1))) {
             Thread serving = Thread.ofVirtual().start(() -> serve(server, new byte[0]));

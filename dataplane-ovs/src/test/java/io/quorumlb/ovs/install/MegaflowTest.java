@@ -129,7 +129,7 @@ class MegaflowTest {
     }
 
     @Test
-    void theDatapathsHashNeedsAnEntryForASlotTheTablesOneForAConnection()
+    void datapathHashNeedsAMegaflowPerSlotAndMultipathOnePerConnection()
             throws DatapathException, UnixControlException {
         try (var ovs = new PrivateSwitch(directory)) {
             ovs.vsctl("set", "Open_vSwitch", ".", "other_config:max-idle=120000", "other_config:max-revalidator=60000");

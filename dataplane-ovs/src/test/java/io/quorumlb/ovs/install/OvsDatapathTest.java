@@ -75,7 +75,7 @@ class OvsDatapathTest {
     }
 
     @Test
-    void whatIsInstalledIsReadBackEqual() throws DatapathException {
+    void installedFlowsAreReadBackUnchanged() throws DatapathException {
         try (var datapath = open()) {
             assertFalse(datapath.connected());
             List<Flow> desired = SampleFlows.all();
@@ -216,7 +216,7 @@ class OvsDatapathTest {
     }
 
     @Test
-    void aRefusalInTheMidstOfALargeBundleStopsIt() throws DatapathException {
+    void rejectionInsideALargeBundleAbortsIt() throws DatapathException {
         try (var datapath = open()) {
             var desired = new ArrayList<>(slots(20000, 1));
             var backwards =
@@ -263,7 +263,7 @@ class OvsDatapathTest {
     }
 
     @Test
-    void aFrozenSwitchIsAnErrorInTime() throws DatapathException {
+    void frozenSwitchTimesOut() throws DatapathException {
         var bridge = new OvsBridge(directory, PrivateSwitch.BRIDGE, Duration.ofSeconds(2), Duration.ofMillis(200));
         try (var datapath = new OvsDatapath(bridge, OURS, SwitchWatcher.none(), Optional::empty)) {
             var _ = datapath.readBack();

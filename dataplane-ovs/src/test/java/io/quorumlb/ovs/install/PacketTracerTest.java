@@ -111,7 +111,7 @@ class PacketTracerTest {
 
     @ParameterizedTest
     @EnumSource(SlotFunction.class)
-    void whatIsPredictedIsWhatTheSwitchDoes(SlotFunction function) throws DatapathException {
+    void predictionMatchesTheSwitch(SlotFunction function) throws DatapathException {
         SwitchIntent intent = DualStackFixture.intent().withSlotFunction(function);
         install(intent);
         var sources = new TreeSet<PacketPath.Source>();
@@ -127,7 +127,7 @@ class PacketTracerTest {
 
     /** ICMP, port 0 and addresses of nobody, also where a listener takes everything. */
     @Test
-    void whatNoListenerTakesIsPredictedToo() throws DatapathException {
+    void packetWithoutAListenerIsPredicted() throws DatapathException {
         SwitchIntent intent = DualStackFixture.intent();
         install(intent);
         for (IpFamily family : IpFamily.values()) {
@@ -189,7 +189,7 @@ class PacketTracerTest {
 
     @ParameterizedTest
     @EnumSource(SlotFunction.class)
-    void anEmptyPoolsListenersDoWhatIsPredicted(SlotFunction function) throws DatapathException {
+    void listenersOfAnEmptyPoolMatchThePrediction(SlotFunction function) throws DatapathException {
         for (Function<IpFamily, EmptyPolicy> policy : List.<Function<IpFamily, EmptyPolicy>>of(
                 _ -> new EmptyPolicy.Drop(), _ -> new EmptyPolicy.FailOpen(), EmptyPoolFixture::fallback)) {
             SwitchIntent intent = EmptyPoolFixture.empty(policy).withSlotFunction(function);
@@ -231,7 +231,7 @@ class PacketTracerTest {
 
     @ParameterizedTest
     @EnumSource(SlotFunction.class)
-    void aSlotThatSomebodyElseWroteShows(SlotFunction function) throws DatapathException {
+    void externallyModifiedSlotIsDetected(SlotFunction function) throws DatapathException {
         SwitchIntent intent = DualStackFixture.intent().withSlotFunction(function);
         install(intent);
         PacketPath predicted = PacketPath.predicted(intent, WEB);

@@ -56,8 +56,7 @@ class RevalidationTest {
     }
 
     @Test
-    void aChangeIsKnownToBeMadeWhereNobodyTellsWhetherPacketsFollow()
-            throws DatapathException, UnixControlException, IOException {
+    void changeIsUnconfirmedWithoutTheControlSocket() throws DatapathException, UnixControlException, IOException {
         try (var _ = new PrivateSwitch(directory);
                 var datapath = new OvsDatapath(
                         new OvsBridge(directory, PrivateSwitch.BRIDGE), OURS, SwitchWatcher.none(), Optional::empty)) {
@@ -71,9 +70,9 @@ class RevalidationTest {
         }
     }
 
-    /** Connections that stay are a comfort; members that are gone must leave the table. */
     @Test
-    void soIsOneThatBeginsAHandover() throws DatapathException, UnixControlException, IOException {
+    void handoverChangeIsUnconfirmedWithoutTheControlSocket()
+            throws DatapathException, UnixControlException, IOException {
         List<Flow> desired = Pipeline.flows(PoolChanges.draining(DualStackFixture.intent()));
         try (var _ = new PrivateSwitch(directory);
                 var datapath = new OvsDatapath(
@@ -89,7 +88,7 @@ class RevalidationTest {
 
     /** A process of its own with a real limit: what it needs beside the connection that it has cannot be opened. */
     @Test
-    void aChangeIsKnownToBeMadeWhereNoFileIsLeftToAskForMore() throws DatapathException {
+    void changeIsUnconfirmedWithoutFreeFileDescriptors() throws DatapathException {
         try (var _ = new PrivateSwitch(directory)) {
             String told = OvsTools.run(List.of(
                     "prlimit",

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class InterfaceSocketsTest {
     @Test
-    void goesOnHearingWhenNoFileIsLeft() {
+    void keepsReceivingWithoutFreeFileDescriptors() {
         assumeTrue("root".equals(System.getProperty("user.name")), "packet sockets need root");
         assertEquals(
                 "2 sockets, in the way: Optional.empty",

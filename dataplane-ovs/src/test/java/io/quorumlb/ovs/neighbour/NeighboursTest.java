@@ -68,7 +68,7 @@ class NeighboursTest {
     }
 
     @Test
-    void theTableCanBeReadByAnybody() throws LinuxException {
+    void tableIsReadableWithoutPrivileges() throws LinuxException {
         assertNotNull(NeighbourTable.read());
     }
 

@@ -39,7 +39,7 @@ class FlowUpdateDecoderTest {
     }
 
     @Test
-    void readsWhatOthersAddedChangedAndRemoved() {
+    void decodesForeignAdditionsChangesAndRemovals() {
         assertEquals(
                 List.of(new FlowChange.Added(KEY, 0x5155_0200_0000_0001L)),
                 decode(HEAD + "002800010b0000000000006400000000515502000000000100" + SLOT));
@@ -53,7 +53,7 @@ class FlowUpdateDecoderTest {
     }
 
     @Test
-    void ourOwnChangesAreAbbreviatedAndNoNews() {
+    void ownChangesAreAbbreviatedAndIgnored() {
         assertEquals(List.of(), decode("061300180000000000100000000000000008000400000041"));
         assertEquals(List.of(), decode("06130010000000220010000000000000"));
     }
@@ -72,13 +72,13 @@ class FlowUpdateDecoderTest {
         "a full update without its fields, 061300180000000000100000000000000008000100000000",
         "half an update, 0613001100000000001000000000000000",
     })
-    void whatIsNoUpdateIsRefused(String name, String hex) {
+    void otherMessagesAreRejected(String name, String hex) {
         assertThrows(MalformedMessageException.class, () -> decode(hex), name);
     }
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3})
-    void alteredBytesAreReadOrRefusedAndNothingElse(long seed) {
+    void corruptBytesAreDecodedOrRejected(long seed) {
         var random = new Random(seed);
         byte[] whole = ByteBufUtil.decodeHexDump(TWO_REMOVED);
         for (int round = 0; round < 5000; round++) {

@@ -82,7 +82,7 @@ class MessageDecoderTest {
     }
 
     @Test
-    void readsTheRest() {
+    void readsOtherMessageTypes() {
         assertEquals(new Message.Hello(1, 6, 0), decodeOne(HELLO));
         assertEquals(new Message.Hello(1, 6, 0x40), decodeOne("0600001000000001" + "0001000800000040"));
         assertEquals(new Message.Features(2, 0x6ecab7795c44L, 254), decodeOne(FEATURES));
@@ -111,7 +111,7 @@ class MessageDecoderTest {
     }
 
     @Test
-    void keepsWhatItDoesNotKnow() {
+    void preservesUnknownElements() {
         // eth_type and an IPv6 flow label; set_queue; write_metadata
         String match = "00010012" + "80000a0286dd" + "8000380400012345" + "000000000000";
         ByteBuf bytes = bytes(match);

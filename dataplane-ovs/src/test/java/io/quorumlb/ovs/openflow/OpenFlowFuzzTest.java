@@ -155,7 +155,7 @@ class OpenFlowFuzzTest extends FuzzTarget {
 
     /** Parts of a list were taken without end: ports of any number, and parts with nothing in them. */
     @Test
-    void aListWithoutEndIsRefused() {
+    void endlessListIsRejected() {
         var empty = new ReadExchange(1, 1);
         var parts = assertThrows(MalformedMessageException.class, () -> {
             for (int part = 0; part < 10_000; part++) {
@@ -176,7 +176,7 @@ class OpenFlowFuzzTest extends FuzzTarget {
     /** Registers that no switch has were taken for those of the same number modulo 128: reg128 for reg0, reg35 for dp_hash. */
     @ParameterizedTest
     @ValueSource(strings = {"0001001080018008000000010000000200000000", "0001001080012208000000010000000200000000"})
-    void pairsOfRegistersBeyondTheLastAreNoneOfOurs(String match) {
+    void registerPairsOutOfRangeAreUnrecognised(String match) {
         Match read = OxmCodec.decodeMatch(Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump(match)));
         assertEquals(List.of(), read.terms());
         assertEquals(match.substring(8, 32), read.unrecognised());

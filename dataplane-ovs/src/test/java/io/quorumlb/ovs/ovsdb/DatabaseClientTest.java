@@ -52,7 +52,7 @@ class DatabaseClientTest {
     }
 
     @Test
-    void saysHowTheBridgeIsConfiguredAndWhenThatChanges() throws InterruptedException {
+    void reportsTheBridgeConfigurationAndItsChanges() throws InterruptedException {
         try (var ovs = new PrivateSwitch(directory);
                 var _ = open(PrivateSwitch.BRIDGE)) {
             // As ovs-ctl does after it has started the switch.
@@ -113,7 +113,7 @@ class DatabaseClientTest {
     }
 
     @Test
-    void saysThatThereIsNoDatabaseAndFindsItWhenItComes() throws InterruptedException {
+    void reportsAMissingDatabaseAndConnectsWhenItAppears() throws InterruptedException {
         try (var _ = open("br1")) {
             String reason = failed.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             assertTrue(reason != null && reason.contains("db.sock: cannot connect"), () -> "" + reason);

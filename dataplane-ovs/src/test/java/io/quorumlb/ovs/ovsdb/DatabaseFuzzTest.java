@@ -79,7 +79,7 @@ class DatabaseFuzzTest extends FuzzTarget {
 
     /** Tables that nobody asked for were kept by name, without a limit. */
     @Test
-    void tablesThatNobodyAskedForAreRefused() {
+    void unrequestedTablesAreRejected() {
         var refused = assertThrows(
                 MalformedDatabaseException.class,
                 () -> new RowCache().update(json("{\"Mirror\":{\"m\":{\"new\":{}}}}")));

@@ -54,7 +54,7 @@ class GarbageDatabaseTest {
                 "silence after a beginning | {\"id\": | no response from the database for 2000 ms",
                 "silence | {} | unexpected response",
             })
-    void garbageIsSaidAndNeverAHang(String name, String text, String expected) throws Exception {
+    void garbageIsReportedWithoutHanging(String name, String text, String expected) throws Exception {
         String sent = text.strip().equals("DEEP")
                 ? "[".repeat(100_000) + "]".repeat(100_000)
                 : text.strip().equals("LONG") ? "{\"a\":\"" + "x".repeat(5 << 20) : text.strip();
@@ -69,7 +69,7 @@ class GarbageDatabaseTest {
     }
 
     @Test
-    void aDatabaseWithoutRowsIsABridgeThatIsMissing() throws Exception {
+    void emptyDatabaseMeansAMissingBridge() throws Exception {
         try (var server = server();
                 var _ = open()) {
             Thread serving = Thread.ofVirtual().start(() -> serve(server, EMPTY));

@@ -22,7 +22,7 @@ class ArpFrameTest {
     }
 
     @Test
-    void anAnnouncementAsksForItsOwnAddress() {
+    void announcementTargetsItsOwnAddress() {
         ArpFrame frame = ArpFrame.announcement(NODE, GATEWAY);
         assertEquals(
                 "ffffffffffff" + "02000a1400fb" + "0806" + "0001" + "0800" + "06" + "04" + "0001" + "02000a1400fb"
@@ -32,7 +32,7 @@ class ArpFrameTest {
     }
 
     @Test
-    void anUnsolicitedReplyGoesToEverybody() {
+    void unsolicitedReplyIsBroadcast() {
         ArpFrame frame = ArpFrame.unsolicitedReply(NODE, GATEWAY);
         assertEquals(
                 "ffffffffffff" + "02000a1400fb" + "0806" + "0001" + "0800" + "06" + "04" + "0002" + "02000a1400fb"
@@ -42,7 +42,7 @@ class ArpFrameTest {
     }
 
     @Test
-    void aRequestGoesToAllAReplyToOne() {
+    void requestIsBroadcastAndReplyIsUnicast() {
         ArpFrame request = ArpFrame.request(MEMBER, ADDRESS, GATEWAY);
         assertEquals(
                 "ffffffffffff" + "02000a140002" + "0806" + "0001" + "0800" + "06" + "04" + "0001" + "02000a140002"
@@ -56,7 +56,7 @@ class ArpFrameTest {
     }
 
     @Test
-    void whatIsWrittenIsRead() {
+    void frameRoundTrips() {
         for (ArpFrame frame : new ArpFrame[] {
             ArpFrame.announcement(NODE, GATEWAY),
             ArpFrame.unsolicitedReply(NODE, GATEWAY),
@@ -68,7 +68,7 @@ class ArpFrameTest {
     }
 
     @Test
-    void anythingElseIsNotArp() {
+    void otherFramesAreIgnored() {
         byte[] bytes = ArpFrame.announcement(NODE, GATEWAY).bytes();
         for (int length = 0; length < 42; length++) {
             assertEquals(Optional.empty(), ArpFrame.parse(Arrays.copyOf(bytes, length)));

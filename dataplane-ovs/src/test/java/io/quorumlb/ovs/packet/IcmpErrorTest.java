@@ -116,7 +116,7 @@ class IcmpErrorTest {
 
     @ParameterizedTest(name = "{0}, protocol {1}")
     @CsvSource({"IPV4, 6", "IPV4, 17", "IPV4, 47", "IPV6, 6", "IPV6, 17", "IPV6, 47"})
-    void theMemberReadsOfItsOwnPacket(IpFamily family, int protocol) {
+    void errorToTheMemberQuotesItsOwnPacket(IpFamily family, int protocol) {
         Network network = Network.of(family);
         byte[] frame = bytes(network.frame(network.error(network.vip(), network.sent(network.vip(), protocol, 80))));
         IcmpError error = IcmpError.parse(frame).orElseThrow();
@@ -137,7 +137,7 @@ class IcmpErrorTest {
     /** A member's error reaches the client from the VIP, and quotes the packet as the client sent it. */
     @ParameterizedTest(name = "{0}, protocol {1}")
     @CsvSource({"IPV4, 6", "IPV4, 17", "IPV4, 47", "IPV6, 6", "IPV6, 17", "IPV6, 47"})
-    void theClientReadsOfThePacketThatItHasSent(IpFamily family, int protocol) {
+    void errorToTheClientQuotesItsOwnPacket(IpFamily family, int protocol) {
         Network network = Network.of(family);
         Network translated = network.from(network.member(), network.member());
         Network wanted = network.from(network.vip(), network.vip());
@@ -165,7 +165,7 @@ class IcmpErrorTest {
     }
 
     @Test
-    void paddingBehindItIsLeftOut() {
+    void trailingPaddingIsOmitted() {
         Network network = Network.of(IpFamily.IPV4);
         byte[] frame = errors().getFirst();
         assertEquals(
@@ -177,7 +177,7 @@ class IcmpErrorTest {
 
     @ParameterizedTest
     @EnumSource(IpFamily.class)
-    void whatIsAboutSomebodyElsesPacketIsNone(IpFamily family) {
+    void errorAboutAForeignPacketIsIgnored(IpFamily family) {
         Network network = Network.of(family);
         byte[] frame = bytes(network.frame(network.error(network.vip(), network.sent(network.member(), TCP, 80))));
         assertTrue(IcmpError.parse(frame).isEmpty());
@@ -185,7 +185,7 @@ class IcmpErrorTest {
 
     @ParameterizedTest
     @EnumSource(IpFamily.class)
-    void whatIsDamagedOrCutOffIsNone(IpFamily family) {
+    void corruptOrTruncatedErrorIsIgnored(IpFamily family) {
         Network network = Network.of(family);
         byte[] whole = bytes(network.frame(network.error(network.vip(), network.sent(network.vip(), TCP, 80))));
         for (int length = 0; length < whole.length; length++) {
@@ -197,7 +197,7 @@ class IcmpErrorTest {
 
     @ParameterizedTest
     @EnumSource(IpFamily.class)
-    void whoseTimeToLiveIsOverGoesNowhere(IpFamily family) {
+    void errorWithAnExpiredTtlIsDropped(IpFamily family) {
         Network network = Network.of(family);
         String packet = network.error(network.vip(), network.sent(network.vip(), TCP, 80));
         byte[] frame = bytes(network.frame(packet));

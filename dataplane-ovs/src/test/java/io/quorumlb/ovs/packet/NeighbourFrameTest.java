@@ -41,7 +41,7 @@ class NeighbourFrameTest {
     }
 
     @Test
-    void whatIsWrittenIsRead() {
+    void frameRoundTrips() {
         for (NeighbourFrame frame : all()) {
             assertEquals(Optional.of(frame), NeighbourFrame.parse(frame.bytes()));
         }
@@ -57,7 +57,7 @@ class NeighbourFrameTest {
     }
 
     @Test
-    void aBentBitOrAMissingOctetIsNoNeighbourFrame() {
+    void corruptOrTruncatedFrameIsIgnored() {
         for (NeighbourFrame frame : all()) {
             byte[] bytes = frame.bytes();
             for (int length = 0; length < bytes.length; length++) {

@@ -65,7 +65,7 @@ class RejectResponderTest {
     }
 
     @Test
-    void everyAnswerIsForTheOneWhoAskedAndHasItsChecksums() {
+    void everyResponseAddressesTheSenderAndHasValidChecksums() {
         for (byte[] frame : answered()) {
             byte[] answer = RejectResponder.of(frame).orElseThrow();
             assertEquals(BACK, hex(answer, 0, 12));
@@ -109,14 +109,14 @@ class RejectResponderTest {
     }
 
     @Test
-    void aSegmentThatIsNotAllThereIsResetByItsWholeLength() {
+    void truncatedSegmentIsResetByItsFullLength() {
         byte[] frame = bytes(ipv4(6, tcp("08", "", "61".repeat(1000))));
         byte[] answer = RejectResponder.of(Arrays.copyOf(frame, 128)).orElseThrow();
         assertEquals("%08x".formatted(100 + 1000), hex(answer, 42, 46));
     }
 
     @Test
-    void anythingElseIsToldThatThePortCannotBeReached() {
+    void otherProtocolsGetPortUnreachable() {
         String packet = ipv4(17, DATAGRAM);
         assertEquals(
                 BACK + "0800" + "4500003c000040004001" + "261c" + VIP + CLIENT + "0303" + "7489" + "00000000"
@@ -148,7 +148,7 @@ class RejectResponderTest {
     }
 
     @Test
-    void whatMustNotBeAnsweredIsNot() {
+    void exemptPacketsGetNoResponse() {
         silent(ipv4(6, tcp("04", "", "")));
         silent(ipv6(6, tcp("14", "", "")));
         silent(ipv4(1, "0303000000000000"));
@@ -164,7 +164,7 @@ class RejectResponderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"00000000", "7f000001", "e0000001", "ffffffff", "f0000001", VIP})
-    void thisIsNoSource(String from) {
+    void invalidIpv4SourceGetsNoResponse(String from) {
         silent(Frames.ipv4(0, 17, from, VIP, DATAGRAM));
     }
 
@@ -176,12 +176,12 @@ class RejectResponderTest {
                 "ff020000000000000000000000000001",
                 VIP6
             })
-    void norIsThis(String from) {
+    void invalidIpv6SourceGetsNoResponse(String from) {
         silent(Frames.ipv6(17, from, VIP6, DATAGRAM));
     }
 
     @Test
-    void whatIsDamagedIsNotAnswered() {
+    void corruptPacketGetsNoResponse() {
         silent(ipv4(6, SYN).replace("4006", "4106"));
         silent(ipv4(6, SYN.substring(0, 30)));
         silent(ipv4(6, tcp("02", "", "").replace("5002", "4002")));

@@ -44,7 +44,7 @@ class AmbiguityTest {
     }
 
     @Test
-    void aListenerWithPortsOfItsOwnCostsItsOwnRowsOnly() {
+    void listenerWithExclusivePortsAddsOnlyItsOwnFlows() {
         int alone = flows(listener(1, LabIntent.VIP, Traffic.port(Protocol.TCP, 80)))
                 .size();
         int both = flows(
@@ -57,7 +57,7 @@ class AmbiguityTest {
 
     /** A reply belongs to the listener with the lowest id, unless the tracker knows better. */
     @Test
-    void listenersThatShareAPortAreToldApartByTheTracker() {
+    void listenersThatShareAPortAreDistinguishedByConntrack() {
         List<Flow> flows = flows(
                 listener(2, OTHER_VIP, Traffic.port(Protocol.TCP, 81)),
                 listener(1, LabIntent.VIP, Traffic.port(Protocol.TCP, 80)));
@@ -94,7 +94,7 @@ class AmbiguityTest {
     }
 
     @Test
-    void rangesLieInEachOtherOrApart() {
+    void rangesMustBeNestedOrDisjoint() {
         assertTrue(refusal(
                         listener(1, LabIntent.VIP, Traffic.range(Protocol.TCP, 100, 200)),
                         listener(2, LabIntent.VIP, Traffic.range(Protocol.TCP, 150, 250)))

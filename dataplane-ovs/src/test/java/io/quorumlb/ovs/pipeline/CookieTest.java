@@ -29,7 +29,7 @@ class CookieTest {
     }
 
     @Test
-    void whatDoesNotFitIsRefused() {
+    void outOfRangeValuesAreRejected() {
         assertThrows(IllegalArgumentException.class, () -> Cookie.of(Cookie.Kind.SLOT, 65_536, 0));
         assertThrows(IllegalArgumentException.class, () -> Cookie.of(Cookie.Kind.SLOT, -1, 0));
         assertThrows(IllegalArgumentException.class, () -> Cookie.of(Cookie.Kind.SLOT, 0, 1 << 24));

@@ -266,7 +266,7 @@ class CountedPacketsTest {
     }
 
     @Test
-    void whatComesFromASegmentAndIsNoReplyIsCounted() throws Exception {
+    void segmentPacketThatIsNoReplyIsCounted() throws Exception {
         install(DualStackFixture.intent());
         var _ = news();
         byte[] stray = new TransportFrame(
@@ -319,7 +319,7 @@ class CountedPacketsTest {
 
     /** The rows that drop take the place of rows that forwarded, and the other way round: neither count may leak. */
     @Test
-    void packetsToNobodyAreCountedForPoolAndMember() throws Exception {
+    void packetsWithoutAReachableMemberAreCountedForPoolAndMember() throws Exception {
         install(DualStackFixture.intent());
         int pool = DualStackFixture.pool(IpFamily.IPV4, Role.ALL_PORTS);
         int listener = DualStackFixture.pool(IpFamily.IPV4, Role.PORTS) * 10 + 6;

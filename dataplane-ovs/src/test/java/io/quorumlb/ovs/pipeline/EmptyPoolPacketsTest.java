@@ -164,7 +164,7 @@ class EmptyPoolPacketsTest {
     /** A client that is told nothing gives up after half a second with another error. */
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
-    void rejectIsToldToClientsOfTcpAndUdpUntilMembersAreBack(IpFamily family) throws Exception {
+    void rejectRespondsToTcpAndUdpClientsUntilMembersReturn(IpFamily family) throws Exception {
         try (var node = datapath()) {
             Function<IpFamily, EmptyPolicy> policy = _ -> new EmptyPolicy.Reject();
             List<Flow> empty = Pipeline.flows(EmptyPoolFixture.empty(policy));
@@ -214,7 +214,7 @@ class EmptyPoolPacketsTest {
 
     /** The switch deletes the rows with the meter; that they are missing is all that a node needs to see. */
     @Test
-    void aMeterThatSomebodyDeletesIsBackWithTheRowsThatItTookAlong() throws Exception {
+    void deletedMeterIsRestoredWithItsFlows() throws Exception {
         IpFamily family = IpFamily.IPV6;
         List<Flow> desired = Pipeline.flows(EmptyPoolFixture.empty(_ -> new EmptyPolicy.Reject()));
         try (var node = datapath()) {
@@ -232,7 +232,7 @@ class EmptyPoolPacketsTest {
     }
 
     @Test
-    void aMeterThatIsThereGetsItsBound() throws Exception {
+    void existingMeterGetsItsRate() throws Exception {
         lab.ovs().ofctl("del-meters");
         lab.ovs().ofctl("add-meter", "meter=0x5155,pktps,burst,bands=type=drop,rate=1,burst_size=1");
         install(DualStackFixture.intent());

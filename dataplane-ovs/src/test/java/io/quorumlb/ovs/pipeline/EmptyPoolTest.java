@@ -70,7 +70,7 @@ class EmptyPoolTest {
 
     /** The changed flow's target is already installed, so no packet is lost in between. */
     @Test
-    void becomingEmptyChangesTheListenersRowAndAddsNothingElse() {
+    void becomingEmptyChangesOnlyTheListenersFlow() {
         for (Function<IpFamily, EmptyPolicy> policy :
                 List.<Function<IpFamily, EmptyPolicy>>of(_ -> new EmptyPolicy.FailOpen(), EmptyPoolFixture::fallback)) {
             var before = LabIntent.byKey(Pipeline.flows(EmptyPoolFixture.serving(policy)));
@@ -91,7 +91,7 @@ class EmptyPoolTest {
     }
 
     @Test
-    void whatIsRefusedMeetsTheMeterAndNoSlot() {
+    void rejectedPacketsPassTheMeterAndNoSlot() {
         List<Flow> rows = Pipeline.flows(EmptyPoolFixture.empty(_ -> new EmptyPolicy.Reject())).stream()
                 .filter(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.REJECT))
                 .toList();
@@ -113,7 +113,7 @@ class EmptyPoolTest {
     }
 
     @Test
-    void refusingChangesOnlyTheRowsOfThePoolsListeners() {
+    void rejectChangesOnlyTheFlowsOfThePoolsListeners() {
         var before = LabIntent.byKey(Pipeline.flows(EmptyPoolFixture.serving(_ -> new EmptyPolicy.Reject())));
         FlowDelta delta =
                 FlowDelta.between(before, Pipeline.flows(EmptyPoolFixture.empty(_ -> new EmptyPolicy.Reject())));
@@ -127,7 +127,7 @@ class EmptyPoolTest {
     }
 
     @Test
-    void whileNoPolicyAsksForItNothingIsThere() {
+    void policyFlowsExistOnlyIfAPolicyNeedsThem() {
         assertEquals(
                 LabIntent.byKey(Pipeline.flows(DualStackFixture.intent())),
                 LabIntent.byKey(Pipeline.flows(EmptyPoolFixture.serving(_ -> new EmptyPolicy.Withdraw()))));

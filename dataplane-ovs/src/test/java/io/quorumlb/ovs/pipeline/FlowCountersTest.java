@@ -89,7 +89,7 @@ class FlowCountersTest {
     }
 
     @Test
-    void aTotalBeginsWithWhatTheSwitchSaysAndGoesOnThroughEveryReset() {
+    void totalStartsFromTheSwitchCounterAndSurvivesResets() {
         Flow row = listener(1, 80);
         var readings = List.of(
                 rows(counted(row, 1000)),
@@ -103,21 +103,21 @@ class FlowCountersTest {
 
     /** It may be the same row or another one: too little is counted rather than too much. */
     @Test
-    void aRowThatIsAheadIsTakenForTheSame() {
+    void flowWithHigherCountersIsTreatedAsTheSameFlow() {
         Flow row = listener(1, 80);
         var counters = after(List.of(rows(counted(row, 5)), rows(counted(row, 5000))));
         assertEquals(packets(5000), counters.totals().get(FIRST));
     }
 
     @Test
-    void rowsOfOneListenerAreAddedUp() {
+    void flowsOfOneListenerAreSummed() {
         var counters = after(List.of(rows(counted(listener(1, 80), 3), counted(listener(1, 81), 4))));
         assertEquals(packets(7), counters.totals().get(FIRST));
     }
 
     /** A switch that replaces a row lets the new one inherit the count. */
     @Test
-    void whatARowInheritsIsNotCountedAsADrop() {
+    void inheritedCountersAreNotCountedAsDrops() {
         var noMac = new FlowCounterKey.Dropped(DropCause.NO_MAC, PipelineTable.EGRESS.id(), 1, 5);
         var counters = after(List.of(
                 rows(counted(ofMember(Cookie.Kind.EGRESS), 700)), rows(counted(ofMember(Cookie.Kind.NO_MAC), 702))));
@@ -125,7 +125,7 @@ class FlowCountersTest {
     }
 
     @Test
-    void aTotalIsForgottenWhenItsObjectAndItsRowsAreGone() {
+    void totalIsRemovedWithItsObjectAndFlows() {
         var counters = after(List.of(rows(counted(listener(1, 80), 3))));
         assertEquals(packets(3), counters.read(rows(), _ -> true).totals().get(FIRST));
         assertEquals(
@@ -191,7 +191,7 @@ class FlowCountersTest {
      * than what was counted, and exactly what the readings could show.
      */
     @SeededTest(200)
-    void totalsAreWhatTheReadingsCouldShow(long seed) {
+    void totalsAreConsistentWithTheSamples(long seed) {
         var life = new Life(new Random(seed));
         for (int step = 0; step < 300; step++) {
             life.step();

@@ -162,7 +162,7 @@ class IcmpErrorPacketsTest {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
-    void itsRouterTellsTheMemberAndTheAnswerComesWhole(IpFamily family) throws Exception {
+    void memberLearnsThePathMtuAndItsResponseArrives(IpFamily family) throws Exception {
         DualStackFixture.Site member = DualStackFixture.members().stream()
                 .filter(site -> site.family() == family && site.role() == Role.ALL_PORTS)
                 .findFirst()
@@ -188,7 +188,7 @@ class IcmpErrorPacketsTest {
     /** The kernel of a member that has no such service says so, and the client's takes it for the VIP's word. */
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
-    void aClientHearsThatAPortIsClosed(IpFamily family) throws Exception {
+    void clientReceivesPortUnreachable(IpFamily family) throws Exception {
         SwitchIntent intent = DualStackFixture.intent();
         try (var node = datapath(() -> Optional.of(intent))) {
             node.install(FlowDelta.between(node.readBack().ownFlows(), Pipeline.flows(intent)));

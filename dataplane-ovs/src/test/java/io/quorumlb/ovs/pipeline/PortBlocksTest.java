@@ -18,7 +18,7 @@ class PortBlocksTest {
     private static final int PORTS = 1 << 16;
 
     @Test
-    void someRangesByHand() {
+    void knownRangesGiveTheExpectedBlocks() {
         assertEquals(List.of(new Block(80, 0xffff)), PortBlocks.of(80, 80));
         assertEquals(List.of(new Block(8000, 0xffc0), new Block(8064, 0xffff)), PortBlocks.of(8000, 8064));
         assertEquals(List.of(new Block(0, 0)), PortBlocks.of(0, 65535));
@@ -60,7 +60,7 @@ class PortBlocksTest {
     }
 
     @Test
-    void refusesWhatIsNoRange() {
+    void rejectsInvalidRanges() {
         assertThrows(IllegalArgumentException.class, () -> PortBlocks.of(2, 1));
         assertThrows(IllegalArgumentException.class, () -> PortBlocks.of(-1, 1));
         assertThrows(IllegalArgumentException.class, () -> PortBlocks.of(0, 65536));

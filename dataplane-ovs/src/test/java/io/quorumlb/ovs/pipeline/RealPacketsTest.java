@@ -176,7 +176,7 @@ public class RealPacketsTest {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
-    void whatIsDroppedIsCountedByItsCause(IpFamily family) throws Exception {
+    void dropsAreCountedByCause(IpFamily family) throws Exception {
         long fragments = counted(kind(Cookie.Kind.FRAGMENT));
         IpAddress first = DualStackFixture.vip(family, 1);
         List<String> large = lab.ask(lab.router(), "udp", client(family), first, 53, 2, 3000);
@@ -194,7 +194,7 @@ public class RealPacketsTest {
      */
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
-    void neighboursStayReachableByUnicastQuestions(IpFamily family) throws Exception {
+    void unicastNeighbourRequestsAreAnswered(IpFamily family) throws Exception {
         IpAddress vip = DualStackFixture.vip(family, 1);
         impatient(lab.router(), family, "eth10");
         impatient(lab.host(20), family, "eth20");
@@ -224,7 +224,7 @@ public class RealPacketsTest {
 
     /** A snooping switch hands a question for an address only to who has reported its group. */
     @Test
-    void whoAsksForMulticastGroupsIsToldThoseOfTheNode() {
+    void multicastQueryReturnsTheNodesGroups() {
         IpAddress group = IpAddress.parse("ff02::1:ff00:11");
         List<String> reported = lab.groups(20, group);
         assertTrue(reported.contains(group.toString()), reported::toString);
@@ -232,7 +232,7 @@ public class RealPacketsTest {
 
     /** A host drops a default route by a neighbour that calls itself no router. */
     @Test
-    void aGatewayCallsItselfARouterAndAVipDoesNot() {
+    void onlyGatewaysSetTheRouterFlag() {
         for (IpAddress gateway : DualStackFixture.gateways(IpFamily.IPV6, 20)) {
             echoed(lab.host(20), only(IpFamily.IPV6, Role.PORTS).address(), gateway, 56);
             String entry = lab.host(20).ip("neigh", "show", gateway.toString(), "dev", "eth20");

@@ -251,7 +251,7 @@ public class ReplyEntryPacketsTest {
     }
 
     @Test
-    void refusalComesFromTheVipThatWasCalled() throws Exception {
+    void resetComesFromTheVipThatWasCalled() throws Exception {
         serve(listenersToAClosedPort(), idle(pool()));
         for (int attempt = 0; attempt < COUNT; attempt++) {
             run("refused tcp %s 81", 1 + attempt % 2);

@@ -70,7 +70,7 @@ public class SwitchLifecycleTest {
 
     /** The table's hash is the same everywhere; what the datapath's gives depends on the datapath. */
     @Test
-    void itsSlotsAreThoseOfEveryOtherSwitch() throws Exception {
+    void slotsAreEqualOnEverySwitch() throws Exception {
         try (var node = lab.datapath()) {
             node.install(missing(node));
             assertEquals(
@@ -80,7 +80,7 @@ public class SwitchLifecycleTest {
     }
 
     @Test
-    void whatOthersBendIsSeenAndPutRight() throws Exception {
+    void externalChangesAreDetectedAndRepaired() throws Exception {
         try (var node = lab.datapath()) {
             node.install(missing(node));
             lab.ovs().ofctl("del-flows", "table=13");
@@ -92,7 +92,7 @@ public class SwitchLifecycleTest {
     }
 
     @Test
-    void afterARestartItForwardsAsSoonAsItHasItsFlows() throws Exception {
+    void restartedSwitchForwardsOnceItHasItsFlows() throws Exception {
         try (var node = lab.datapath()) {
             node.install(missing(node));
             assertEquals(TRIES, answered(lab::askPatiently));

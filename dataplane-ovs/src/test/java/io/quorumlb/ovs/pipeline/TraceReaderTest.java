@@ -46,7 +46,7 @@ class TraceReaderTest {
                 "not-ours      | -   | -     | -   | - | - | - | table 0: the packet is addressed neither to this node nor to a VIP",
                 "foreign       | 110 | 11    | 119 | 9 | - | - | table 11: a foreign flow matched"
             })
-    void aTraceTellsHowFarThePacketGot(
+    void traceShowsHowFarThePacketGot(
             String name,
             String listener,
             String slotSet,
@@ -67,7 +67,7 @@ class TraceReaderTest {
     }
 
     @Test
-    void theSetOverAllEnabledMembersIsOfItsPool() {
+    void failOpenSlotSetBelongsToItsPool() {
         PacketPath open = TraceReader.read(trace("fail-open"));
         assertEquals(OptionalInt.of(23), open.pool());
         assertTrue(open.failsOpen());
@@ -85,7 +85,7 @@ class TraceReaderTest {
 
     /** The text comes from a socket: whatever it says, it is read, or read as less. */
     @Test
-    void damagedTracesAreReadAsLess() {
+    void damagedTracesAreParsedPartially() {
         Random random = new Random(7);
         List<String> whole = new ArrayList<>();
         TRACES.forEach(name -> whole.add(trace(name)));

@@ -24,7 +24,7 @@ class UnixControlTest {
     private Path directory;
 
     @Test
-    void callsTheDaemonAndReportsItsRefusals() throws UnixControlException {
+    void callsTheDaemonAndReportsItsErrors() throws UnixControlException {
         try (var ovs = new PrivateSwitch(directory);
                 var control = UnixControl.open(ControlSocket.of(directory, "ovs-vswitchd"), LIMIT)) {
             assertTrue(control.call("version").contains("Open vSwitch"));
@@ -43,7 +43,7 @@ class UnixControlTest {
     }
 
     @Test
-    void manyCallsUnderWayGetEachItsOwnAnswer() throws UnixControlException {
+    void concurrentCallsGetTheirOwnResponses() throws UnixControlException {
         try (var ovs = new PrivateSwitch(directory);
                 var control = UnixControl.open(ControlSocket.of(directory, "ovs-vswitchd"), LIMIT)) {
             IntStream.rangeClosed(1, 50)

@@ -170,7 +170,7 @@ abstract class DualStackContract extends ForwardingContract {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
-    void everyCauseOfADropHasItsRow(IpFamily family) throws Exception {
+    void everyDropCauseHasItsFlow(IpFamily family) throws Exception {
         installAll();
         var random = new Random(1);
         IpAddress ports = DualStackFixture.vip(family, 1);
@@ -288,7 +288,7 @@ abstract class DualStackContract extends ForwardingContract {
     }
 
     @Test
-    void questionsForOwnAddressesGoToTheNodeAndForOthersNowhere() throws Exception {
+    void neighbourRequestsReachTheNodeOnlyForLocalAddresses() throws Exception {
         installAll();
         var from = ipv6(IpAddress.parse("fe80::aa"));
         var own = ipv6(DualStackFixture.address(IpFamily.IPV6, 20, 11));

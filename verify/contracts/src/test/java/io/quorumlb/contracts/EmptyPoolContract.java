@@ -76,7 +76,7 @@ abstract class EmptyPoolContract extends DualStackContract {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
-    void withoutAMemberPacketsAreDroppedWhereThatIsCounted(IpFamily family) throws Exception {
+    void emptyPoolDropsAndCountsPackets(IpFamily family) throws Exception {
         for (EmptyPolicy policy : List.of(new EmptyPolicy.Drop(), new EmptyPolicy.Withdraw())) {
             install(EmptyPoolFixture.empty(_ -> policy));
             for (Packet packet : clients(family)) {
@@ -102,7 +102,7 @@ abstract class EmptyPoolContract extends DualStackContract {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
-    void failOpenGivesThemToAllEnabledMembers(IpFamily family) throws Exception {
+    void failOpenUsesAllEnabledMembers(IpFamily family) throws Exception {
         install(EmptyPoolFixture.empty(_ -> new EmptyPolicy.FailOpen()));
         for (Packet packet : clients(family)) {
             served(packet, DualStackFixture.pool(family, Role.PORTS), DualStackFixture.table(family, Role.PORTS));
@@ -111,7 +111,7 @@ abstract class EmptyPoolContract extends DualStackContract {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(IpFamily.class)
-    void aFallbackPoolTakesThemByItsOwnSlots(IpFamily family) throws Exception {
+    void fallbackPoolUsesItsOwnSlots(IpFamily family) throws Exception {
         install(EmptyPoolFixture.empty(EmptyPoolFixture::fallback));
         for (Packet packet : clients(family)) {
             served(

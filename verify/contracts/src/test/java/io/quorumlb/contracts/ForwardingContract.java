@@ -109,7 +109,7 @@ abstract class ForwardingContract {
     // ---- packets ----
 
     @Test
-    void packetsAreCountedAndAReplacedFlowGoesOnCounting() throws Exception {
+    void countersSurviveAFlowReplacement() throws Exception {
         try (var datapath = bench().open()) {
             Flow kept = forward(5, SwitchHarness.OURS.value(), 1, 3);
             Flow replaced = forward(5, SwitchHarness.OURS.value(), 2, 4);
@@ -216,7 +216,7 @@ abstract class ForwardingContract {
     }
 
     @Test
-    void whatIsNotForUsIsDroppedWhereThePipelineSays() throws Exception {
+    void foreignPacketsAreDroppedInTheExpectedTable() throws Exception {
         try (var datapath = bench().open()) {
             install(datapath, Pipeline.flows(ContractFixture.intent()));
         }
@@ -235,7 +235,7 @@ abstract class ForwardingContract {
 
     /** A row that reads the mark after it has written to the tracker reads nothing. */
     @Test
-    void aPacketThatGoesOnFromTheTrackerIsUntracked() throws Exception {
+    void packetThatContinuesAfterConntrackIsUntracked() throws Exception {
         Match ip = Match.of().with(Field.ETH_TYPE, ETH_TYPE_IPV4);
         Match tracked = ip.with(Field.CT_STATE, TRACKED, TRACKED);
         Instruction ask = Instruction.ApplyActions.of(new Action.Conntrack(1, 1));

@@ -195,7 +195,7 @@ abstract class GenerationLogContract {
     // ---- the promises ----
 
     @Test
-    void allApplyTheSameInTheSameOrderAndTheProposerHasAppliedWhenItHears() throws Exception {
+    void allNodesApplyInOrderAndTheProposerAppliesBeforeItCompletes() throws Exception {
         NodeId leader = leader();
         for (int number = 1; number <= 10; number++) {
             var outcome = assertInstanceOf(ProposeOutcome.Committed.class, propose(leader, segment(number)));
@@ -224,7 +224,7 @@ abstract class GenerationLogContract {
     }
 
     @Test
-    void whatNeedsMoreThanTheCommittedFeatureLevelReachesNoLog() throws Exception {
+    void entryAboveTheCommittedFeatureLevelIsNotAppended() throws Exception {
         var raise = new Command.SetFeatureLevel(1);
         var asked = new Command.Requested(
                 new Origin(new RequestId("r1"), "", 1, OptionalLong.empty(), OptionalLong.empty(), Optional.empty()),
@@ -255,7 +255,7 @@ abstract class GenerationLogContract {
     }
 
     @Test
-    void whatTheLeaderDidNotHearOfIsCommittedOnceOrNever() throws Exception {
+    void unacknowledgedEntryIsCommittedAtMostOnce() throws Exception {
         for (int round = 1; round <= 2; round++) {
             NodeId old = leader();
             List<NodeId> rest = others(old);
@@ -365,7 +365,7 @@ abstract class GenerationLogContract {
     }
 
     @Test
-    void leadershipIsHandedOverOnRequestAndOnlyByWhoHasIt() throws Exception {
+    void onlyTheLeaderTransfersLeadership() throws Exception {
         NodeId first = leader();
         NodeId second = others(first).getLast();
         assertFalse(handOver(second, Optional.of(first)), "it has nothing to give");
@@ -392,7 +392,7 @@ abstract class GenerationLogContract {
     }
 
     @Test
-    void leadershipIsNotHandedToANodeThatIsNotThere() throws Exception {
+    void leadershipTransferToAnAbsentNodeFails() throws Exception {
         NodeId first = leader();
         NodeId gone = others(first).getFirst();
         cluster.stop(gone);
@@ -406,7 +406,7 @@ abstract class GenerationLogContract {
     }
 
     @Test
-    void aClosedLogWritesNothingAndSaysSo() throws Exception {
+    void closedLogRejectsWrites() throws Exception {
         NodeId node = leader();
         ReplicatedLog log = cluster.log(node);
         cluster.stop(node);

@@ -48,7 +48,7 @@ abstract class OvsContract extends DatapathContract {
     }
 
     @Test
-    void theModelAgreesOnWhatBecomesOfRequests() throws Exception {
+    void modelAgreesOnTheOutcomeOfRequests() throws Exception {
         var packets = new ArrayList<Packet>();
         var random = new Random(7);
         for (Packet packet : requests(300)) {

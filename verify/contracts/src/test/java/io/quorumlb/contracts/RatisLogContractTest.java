@@ -51,7 +51,7 @@ class RatisLogContractTest extends GenerationLogContract {
 
     /** Ratis gives a transfer up after a second, whatever becomes of it. */
     @Test
-    void anHeirThatIsHeardOfLateHasTakenOverAllTheSame() throws Exception {
+    void transferSucceedsAlthoughTheSuccessorRespondsLate() throws Exception {
         commitSegments(1, 3);
         NodeId leader = leader();
         NodeId heir = follower();

@@ -284,7 +284,7 @@ class SimulatedLogTest {
 
     @Tag("long")
     @Test
-    void noFaultBreaksThemWithMoreSeeds() {
+    void raftGuaranteesHoldWithMoreSeeds() {
         keepsPromises(101, 300);
     }
 
@@ -311,7 +311,7 @@ class SimulatedLogTest {
     }
 
     @Test
-    void aSeedPlaysTheSameAgain() {
+    void seedReplaysIdentically() {
         for (long seed = 1; seed <= 5; seed++) {
             var first = new Storm(seed, 3);
             first.run(60);

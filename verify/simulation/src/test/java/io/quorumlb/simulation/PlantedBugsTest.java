@@ -91,7 +91,7 @@ class PlantedBugsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("faults")
-    void isFound(PlantedBug planted, long from, Set<Invariant> by) {
+    void plantedBugIsDetected(PlantedBug planted, long from, Set<Invariant> by) {
         requireFound(seed -> WorldSettings.drawn(seed, 3), planted, from, by);
     }
 
@@ -107,7 +107,7 @@ class PlantedBugsTest {
         "NEVER_SWEEPS, 18",
         "IGNORES_EPOCHS, 15"
     })
-    void breaksAConnection(PlantedBug planted, long from) {
+    void plantedBugBreaksAConnection(PlantedBug planted, long from) {
         requireFound(
                 seed -> WorldSettings.withConnections(seed, 3),
                 planted,

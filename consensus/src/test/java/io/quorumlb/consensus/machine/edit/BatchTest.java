@@ -121,7 +121,7 @@ class BatchTest {
     }
 
     @Test
-    void isOneChangeOfTheRevision() {
+    void batchIsOneRevision() {
         configure();
         assertEquals(1, state.revision());
         assertEquals(2, state.model().members().size());
@@ -130,7 +130,7 @@ class BatchTest {
     }
 
     @Test
-    void oneRefusedPartChangesNothingAndIsNamed() {
+    void rejectedPartIsNamedAndChangesNothing() {
         configure();
         refused(
                 Cause.INVALID,
@@ -154,7 +154,7 @@ class BatchTest {
     }
 
     @Test
-    void hasABound() {
+    void batchSizeIsLimited() {
         configure();
         Command.Edit part = Command.setMemberWeight("web", "be1", 7);
         int size = Command.Batch.PARTS_MAX + 1;
@@ -169,7 +169,7 @@ class BatchTest {
     }
 
     @Test
-    void whatFitsTogetherInTheEndMayCrossOnTheWay() {
+    void onlyTheFinalStateIsValidated() {
         var _ = done(
                 segment("p2", "10.20.0.0/24"),
                 pool("one"),
@@ -209,7 +209,7 @@ class BatchTest {
     }
 
     @Test
-    void aPoolGoesWithAllItsMembersHoweverManyRetire() {
+    void poolIsDeletedWithAnyNumberOfMembers() {
         configure();
         var _ = done(member("web", "be3", "10.20.0.4:80", 1), member("web", "be4", "10.20.0.5:80", 1));
         generation("web");
@@ -232,7 +232,7 @@ class BatchTest {
     }
 
     @Test
-    void aMemberThatTakesAnothersPlaceLeavesNoneRetired() {
+    void replacementMemberLeavesNoRetiredMember() {
         configure();
         generation("web");
         var _ = done(member("web", "be9", "10.20.0.2:80", 1), new Command.DeleteMember("web", "be1"));
@@ -242,7 +242,7 @@ class BatchTest {
     }
 
     @Test
-    void aSegmentsGatewaysChangeAndMovesOfThoseGoneEnd() {
+    void gatewayChangeEndsTheMovesOfRemovedGateways() {
         var _ = done(segment("p2", "10.20.0.0/24", "n1", "n2"));
         var moved = new TreeMap<GatewayId, NodeId>();
         moved.put(new GatewayId(1, new NodeId("n1")), new NodeId("n2"));
@@ -299,7 +299,7 @@ class BatchTest {
 
     /** What edits do one after another, if none is refused, they do as one; but for the revisions. */
     @SeededTest(200)
-    void equalsItsPartsOneAfterAnother(long seed) {
+    void batchEqualsItsPartsInSequence(long seed) {
         ClusterState start = freed(RandomCommands.state(seed, 150));
         var source = new RandomCommands(seed + 1_000);
         List<Command.Edit> parts = new ArrayList<>();
@@ -326,7 +326,7 @@ class BatchTest {
 
     /** 500 pools of 20 members; that it is done in time shows that its cost is not the square of the parts. */
     @Test
-    void aLargeSiteIsOneBatch() {
+    void largeManifestIsOneBatch() {
         List<Command.Edit> parts = new ArrayList<>();
         parts.add(segment("p2", "10.20.0.0/16"));
         for (int pool = 0; pool < 500; pool++) {

@@ -98,7 +98,7 @@ class LinkedPoolsTest {
     }
 
     @Test
-    void hasTheMembersOfTheOtherPoolOnItsPort() {
+    void linkedPoolCopiesTheMembersWithItsOwnPort() {
         assertEquals(List.of("be1 10.20.0.1:443", "be2 10.20.0.2:443"), members("web-tls"));
         done(create("web", "be3", "10.20.0.3:80"));
         done(new Command.DeleteMember("web", "be1"));
@@ -106,7 +106,7 @@ class LinkedPoolsTest {
     }
 
     @Test
-    void whatIsAskedOfAMemberIsAskedOfItsCopyInTheSameRevision() {
+    void memberChangeAppliesToItsCopyInTheSameRevision() {
         long before = state.revision();
         done(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
         assertEquals(before + 1, state.revision());
@@ -126,14 +126,14 @@ class LinkedPoolsTest {
     }
 
     @Test
-    void aMemberThatIsAskedNothingStaysAsItIs() {
+    void untouchedMemberStaysUnchanged() {
         Member be2 = member("web-tls", "be2");
         done(Command.setMemberWeight("web", "be1", 30));
         assertEquals(be2, member("web-tls", "be2"));
     }
 
     @Test
-    void whatIsAskedOfACopyIsRefusedWithTheCommandToType() {
+    void changeToACopyIsRejectedWithTheCommandToUse() {
         String why = "pool 'web-tls' follows 'web' and mirrors its members: use 'lbctl member ";
         assertEquals(why + "drain web/be1'", refused(Command.setMemberAdmin("web-tls", "be1", AdminState.DRAINED)));
         assertEquals(
@@ -160,7 +160,7 @@ class LinkedPoolsTest {
     }
 
     @Test
-    void aDrainEndsForBothWhenItsTimeHasCome() {
+    void drainDeadlineAppliesToBothPools() {
         done(new Command.DrainMember("web", "be1", OptionalLong.of(5_000)));
         assertEquals(
                 Optional.of(new MemberTimers.DrainDeadline(5_000)),
@@ -181,7 +181,7 @@ class LinkedPoolsTest {
     }
 
     @Test
-    void aPoolThatIsSetFreeKeepsWhatItHasAndWhatIsToBecomeOfIt() {
+    void unlinkedPoolKeepsItsMembersAndTimers() {
         done(new Command.RampMember("web", "be1", 10_000, 4));
         done(new Command.DrainMember("web", "be2", OptionalLong.of(20_000)));
         var ids = state.model().members();
@@ -219,7 +219,7 @@ class LinkedPoolsTest {
     }
 
     @Test
-    void whatACopyCannotBeIsSaidWithItsPool() {
+    void invalidCopyIsReportedWithItsPool() {
         done(new Command.CreatePool(pool("other")));
         done(create("other", "x", "10.20.0.3:443"));
         assertEquals(
@@ -228,7 +228,7 @@ class LinkedPoolsTest {
     }
 
     @Test
-    void aFollowedPoolStaysAndThereAreNoChains() {
+    void sourcePoolCannotBeDeletedAndLinksCannotBeChained() {
         assertEquals(
                 "pool 'web' is followed by pool 'web-tls': delete that pool first, or unlink it with 'lbctl pool set web-tls --unfollow'",
                 refused(new Command.Batch(List.of(
@@ -250,7 +250,7 @@ class LinkedPoolsTest {
     }
 
     @Test
-    void aFollowerGoesWithItsMembers() {
+    void linkedPoolIsDeletedWithItsMembers() {
         done(new Command.DeletePool("web-tls"));
         assertEquals(2, state.model().members().size());
     }

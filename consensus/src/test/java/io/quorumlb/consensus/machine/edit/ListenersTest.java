@@ -119,7 +119,7 @@ class ListenersTest {
         "any, any, listener.vip, any as listener 'first'",
         "udp 10-20, udp 10-20, listener.vip, udp 10-20 as listener 'first'"
     })
-    void whatAVipServesIsOwnedOnce(String first, String second, String field, String words) {
+    void vipPortBelongsToOneListener(String first, String second, String field, String words) {
         done(listener("first", "a", "192.0.2.1", first));
         refused(Cause.ALREADY_EXISTS, field, words, listener("second", "b", "192.0.2.1", second));
         done(listener("second", "b", "192.0.2.2", second));
@@ -138,7 +138,7 @@ class ListenersTest {
 
     @ParameterizedTest
     @CsvSource({"tcp 12", "tcp 12>80", "tcp 12-13", "tcp 10-19", "tcp 5-30", "tcp all", "any", "tcp 21-30", "udp all"})
-    void theNarrowerMayLieInTheWider(String second) {
+    void rangesMayBeNested(String second) {
         done(listener("first", "a", "192.0.2.1", "tcp 10-20"));
         done(listener("second", "b", "192.0.2.1", second));
     }
@@ -194,7 +194,7 @@ class ListenersTest {
         "udp 10-20,    udp 11-20",
         "any,          any"
     })
-    void whatSharesSomePortsOnlyIsRefusedForGood(String first, String second) {
+    void partialOverlapOfMemberPortsIsRejected(String first, String second) {
         done(new Command.SetFeatureLevel(1));
         done(listener("first", "a", "192.0.2.1", first));
         refused(
@@ -205,7 +205,7 @@ class ListenersTest {
     }
 
     @Test
-    void fewListenersShareThePortsOfAMember() {
+    void listenersPerSharedMemberPortAreLimited() {
         done(new Command.SetFeatureLevel(1));
         for (int i = 1; i <= ReplyKey.SHARING_MAX; i++) {
             done(listener("l" + i, "a", "192.0.2." + i, "tcp 80"));
@@ -230,7 +230,7 @@ class ListenersTest {
     }
 
     @Test
-    void aMemberMustNotAnswerLikeAnother() {
+    void membersMustNotHaveAmbiguousReplies() {
         done(listener("all", "a", "192.0.2.1", "tcp all"));
         done(listener("http", "b", "192.0.2.2", "tcp 80"));
         refused(Cause.INVALID, "member.address", "listener 'all' (tcp all)", member("b", "10.20.0.2:9999"));
@@ -266,7 +266,7 @@ class ListenersTest {
     }
 
     @Test
-    void aPoolThatOnlyListensHasAFamilyToo() {
+    void poolWithoutMembersTakesTheFamilyOfItsListener() {
         done(new Command.DeleteMember("a", "m102002" + "8080"));
         done(listener("www", "a", "2001:db8::1", "tcp 80"));
         refused(Cause.INVALID, "member.address", "VIP 2001:db8::1 of listener 'www'", member("a", "10.20.0.2:8080"));

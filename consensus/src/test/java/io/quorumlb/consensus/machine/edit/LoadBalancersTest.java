@@ -85,7 +85,7 @@ class LoadBalancersTest {
     }
 
     @Test
-    void aListenerOnItsVipNamesIt() {
+    void listenerOnItsVipMustNameTheLoadBalancer() {
         assertEquals(1, done(create("shop", "192.0.2.1", "2001:db8::1")).id());
         done(listen(owned("www", "192.0.2.1", 80, "shop")));
         refused(
@@ -113,7 +113,7 @@ class LoadBalancersTest {
     }
 
     @Test
-    void aVipIsOneLoadBalancers() {
+    void vipBelongsToOneLoadBalancer() {
         done(create("shop", "192.0.2.1"));
         refused(
                 Cause.ALREADY_EXISTS,
@@ -132,7 +132,7 @@ class LoadBalancersTest {
 
     /** Sites that began with listeners alone get load balancers without a moment without the VIP. */
     @Test
-    void listenersThatStandAloneAreTakenOverInOneChange() {
+    void standaloneListenersAreAdoptedInOneChange() {
         done(listen(listener("www", "192.0.2.1", 80)));
         refused(
                 Cause.INVALID,
@@ -158,7 +158,7 @@ class LoadBalancersTest {
     }
 
     @Test
-    void madeAnewInOneChangeItMustStillFitItsListeners() {
+    void recreatedLoadBalancerMustFitItsListeners() {
         done(create("shop", "192.0.2.1"));
         done(listen(owned("www", "192.0.2.1", 80, "shop")));
         refused(
@@ -172,7 +172,7 @@ class LoadBalancersTest {
     }
 
     @Test
-    void itIsDisabledAndDescribed() {
+    void loadBalancerCanBeDisabledAndDescribed() {
         done(create("shop", "192.0.2.1"));
         assertEquals(new TreeSet<>(), state.model().disabledVips());
         done(new Command.SetLoadBalancer("shop", Optional.of(State.DISABLED), Optional.empty()));
@@ -197,7 +197,7 @@ class LoadBalancersTest {
     }
 
     @Test
-    void itHasOneAddressOfAVersionOfIp() {
+    void loadBalancerHasOneAddressPerFamily() {
         for (String[] vips : List.of(new String[] {}, new String[] {"192.0.2.1", "192.0.2.2"})) {
             String message = String.valueOf(assertThrows(IllegalArgumentException.class, () -> owner("shop", vips))
                     .getMessage());

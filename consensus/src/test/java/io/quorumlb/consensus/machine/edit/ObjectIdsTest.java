@@ -37,7 +37,7 @@ class ObjectIdsTest {
     }
 
     @Test
-    void afterTheGreatestTheFreeOnesAreGivenAgain() {
+    void freeIdsAreReusedAfterTheHighest() {
         done(new Command.SetFeatureLevel(1));
         assertEquals(1, done(pool("a")));
         assertEquals(2, done(pool("b")));
@@ -50,7 +50,7 @@ class ObjectIdsTest {
     }
 
     @Test
-    void fourFifthsAreScarce() {
+    void idsAreScarceFromEightyPercent() {
         lastPool(52_427);
         assertEquals(Set.of(), ObjectIds.nearlyExhausted(state));
         lastPool(52_428);

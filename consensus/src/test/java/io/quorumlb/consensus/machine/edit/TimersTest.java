@@ -104,7 +104,7 @@ class TimersTest {
     }
 
     @Test
-    void aHoldLastsForItsTimeByTheLogAndNoLonger() {
+    void holdExpiresByTheReplicatedClock() {
         at(500, hold(Health.DOWN, 10_000));
         assertEquals(Optional.of(Health.DOWN), state.heldHealth(BE1));
         assertFalse(state.acceptsTraffic(be1()));
@@ -132,7 +132,7 @@ class TimersTest {
     }
 
     @Test
-    void timeThatHasPassedDoesNotComeBack() {
+    void replicatedClockNeverGoesBack() {
         at(0, hold(Health.DOWN, 10_000));
         pass(9_000);
         ClusterState before = state;
@@ -141,7 +141,7 @@ class TimersTest {
     }
 
     @Test
-    void aSnapshotKeepsWhatIsToCome() {
+    void snapshotKeepsPendingTimers() {
         at(0, hold(Health.UP, 10_000));
         at(0, new Command.DrainMember("web", "be2", OptionalLong.of(5_000)));
         at(0, new Command.RampMember("web", "be3", 60_000, 3));
@@ -152,13 +152,13 @@ class TimersTest {
 
     @ParameterizedTest
     @CsvSource({"0", "999", "604800001", "-1"})
-    void aHoldHasALeastAndAGreatestTime(long millis) {
+    void holdDurationIsBounded(long millis) {
         String message = refused(Cause.INVALID, hold(Health.DOWN, millis)).message();
         assertEquals("duration_millis %d is outside 1000..604800000".formatted(millis), message);
     }
 
     @Test
-    void whatDoesNotExistCannotBeHeld() {
+    void missingMemberCannotBeHeld() {
         refused(Cause.NOT_FOUND, new Command.HoldMember("web", "nil", Health.UP, 1_000, ""));
         refused(Cause.NOT_FOUND, new Command.ReleaseMember("nil", "be1"));
         refused(Cause.INVALID, new Command.HoldMember("web", "be1", Health.UP, 1_000, "x".repeat(201)));
@@ -182,7 +182,7 @@ class TimersTest {
     }
 
     @Test
-    void whoEnablesAMemberOrDrainsItAnewForgetsTheDeadline() {
+    void enableOrNewDrainCancelsTheDeadline() {
         at(0, new Command.DrainMember("web", "be1", OptionalLong.of(10_000)));
         at(1, Command.setMemberAdmin("web", "be1", AdminState.ENABLED));
         assertEquals(Timers.none(), state.timers());
@@ -193,7 +193,7 @@ class TimersTest {
     }
 
     @Test
-    void aMemberThatIsDeletedHasNothingToCome() {
+    void deletionCancelsAMembersTimers() {
         at(0, hold(Health.DOWN, 10_000));
         at(0, new Command.DrainMember("web", "be1", OptionalLong.of(5_000)));
         pass(5_000);
@@ -218,7 +218,7 @@ class TimersTest {
     }
 
     @Test
-    void aRampThatNobodyLookedAtForLongIsWhereItShouldBe() {
+    void rampCatchesUpAfterALongGap() {
         at(0, new Command.RampMember("web", "be1", 9_000, 3));
         pass(7_000);
         assertEquals(75, be1().ceiling());
@@ -227,7 +227,7 @@ class TimersTest {
     }
 
     @Test
-    void whoSetsWeightCeilingOrStateEndsARampWhereItIs() {
+    void settingWeightCeilingOrStateEndsARamp() {
         for (Command other : List.of(
                 Command.setMemberWeight("web", "be1", 50),
                 Command.setMemberCeiling("web", "be1", 40),
@@ -248,7 +248,7 @@ class TimersTest {
     }
 
     @Test
-    void aLargerWeightIsTakenStepByStepFromWhatTheMemberHad() {
+    void weightIncreaseRampsFromThePreviousWeight() {
         at(0, new Command.RampWeight("web", "be1", 200, 9_000, 3));
         assertEquals(200, be1().weight());
         assertEquals(125, be1().ceiling());
@@ -262,7 +262,7 @@ class TimersTest {
     }
 
     @Test
-    void aRampOfTheWeightGoesOnFromTheCeiling() {
+    void weightRampContinuesFromTheCeiling() {
         at(0, Command.setMemberCeiling("web", "be1", 20));
         at(0, new Command.RampWeight("web", "be1", 100, 4_000, 1));
         assertEquals(60, be1().ceiling());
@@ -296,7 +296,7 @@ class TimersTest {
     }
 
     @Test
-    void whatCannotBeDeletedStaysDrainedAndTheOthersGo() {
+    void undeletableMemberStaysDrainedWhileOthersAreDeleted() {
         var weights = new TreeMap<Integer, Integer>();
         List.of(1, 2, 3).forEach(member -> weights.put(member, 100));
         Digest any = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V1, 1, 256, List.of()))
@@ -319,7 +319,7 @@ class TimersTest {
 
     /** However often time is asked to pass on the way, the end is the same. */
     @SeededTest(20)
-    void theWayDoesNotMatter(long seed) {
+    void resultIsIndependentOfTheClockSteps(long seed) {
         ClusterState start = RandomCommands.state(seed, 400);
         long clock = start.requests().clockMillis();
         ClusterState atOnce = StateMachine.apply(start, new Command.AdvanceClock(clock + 200_000))

@@ -53,7 +53,7 @@ class GatewayAssignmentTest {
     }
 
     @Test
-    void aGatewayGoesAndComesHomeAndTheRevisionStays() {
+    void gatewayFailoverAndFailbackKeepTheRevision() {
         Segment segment = state.model().segments().firstEntry().getValue();
         assertEquals(N1, state.ownerOf(OF_N1));
         assertEquals(new Outcome.Done(0, 1), assign(HOME, away(OF_N1, N2)));
@@ -65,7 +65,7 @@ class GatewayAssignmentTest {
     }
 
     @Test
-    void whatWasPlannedFromAnotherStateIsRefused() {
+    void stalePlanIsRejected() {
         assign(HOME, away(OF_N1, N2));
         refused(Outcome.Cause.STALE, HOME, HOME);
     }

@@ -43,7 +43,7 @@ class NodeServiceTest {
     }
 
     @Test
-    void theLastOneCannotLeave() {
+    void lastNodeCannotLeaveService() {
         set(N1, Service.OUT, N2, N3);
         set(N2, Service.OUT, N1, N3);
         ClusterState before = state;
@@ -73,7 +73,7 @@ class NodeServiceTest {
     }
 
     @Test
-    void aNodeIsInMaintenanceUntilSomebodyGivesItBack() {
+    void maintenanceLastsUntilItIsEnded() {
         assertEquals(new Outcome.Done(0, 0), maintain(N2, Service.OUT, 2, N1, N3));
         assertEquals(
                 Optional.of(new Maintenance("new disk", 0, "admin")),
@@ -95,14 +95,14 @@ class NodeServiceTest {
     }
 
     @Test
-    void aNodeInMaintenanceIsNobodyWhoStays() {
+    void nodeInMaintenanceDoesNotCountAsRemaining() {
         maintain(N2, Service.OUT, 2, N1, N3);
         set(N1, Service.OUT, N2, N3);
         assertInstanceOf(Outcome.Rejected.class, set(N3, Service.OUT, N1, N2));
     }
 
     @Test
-    void maintenanceAskedAgainKeepsItsBeginning() {
+    void repeatedMaintenanceKeepsItsStartTime() {
         state = state.withRequests(state.requests().advancedTo(1_000));
         maintain(N2, Service.OUT, 2, N1, N3);
         state = state.withRequests(state.requests().advancedTo(9_000));

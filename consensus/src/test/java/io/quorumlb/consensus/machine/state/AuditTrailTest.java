@@ -51,14 +51,14 @@ class AuditTrailTest {
     }
 
     @Test
-    void aWriteLeavesOneRecordHoweverOftenItIsAsked() {
+    void retriedWriteLeavesOneRecord() {
         apply(origin("a", 1_000).withAuthor(Optional.of(ANNA)));
         apply(origin("a", 2_000).withAuthor(Optional.of(ANNA)));
         assertEquals(List.of(new WriteRecord(1, 1_000, ANNA, new RequestId("a"), 0, false)), records());
     }
 
     @Test
-    void aRefusedWriteLeavesNone() {
+    void rejectedWriteLeavesNoRecord() {
         var refused =
                 new Command.Requested(origin("a", 1_000).withAuthor(Optional.of(ANNA)), new Command.DeletePool("nil"));
         assertInstanceOf(
@@ -67,7 +67,7 @@ class AuditTrailTest {
     }
 
     @Test
-    void aWriteOfWhichNobodyKnowsTheAuthorLeavesNone() {
+    void writeWithoutAnAuthorLeavesNoRecord() {
         apply(origin("a", 1_000));
         assertEquals(List.of(), records());
     }
@@ -94,7 +94,7 @@ class AuditTrailTest {
     }
 
     @Test
-    void aRecordIsBoundedWhateverTheCallSays() {
+    void recordSizeIsBoundedForAnyRequest() {
         AuditInfo loud = new AuditInfo(ANNA.caller(), "M".repeat(10_000), "x\u001b[2J\n".repeat(10_000), ANNA.node());
         assertEquals(64, loud.method().length());
         assertEquals(200, loud.object().length());

@@ -71,7 +71,7 @@ class EmptyPoolsTest {
     }
 
     @Test
-    void itIsEmptyWithoutAMemberAndUntilEnoughAreBack() {
+    void poolIsEmptyUntilEnoughMembersReturn() {
         generation(1, 2, 3);
         generation();
         emptySince(2);
@@ -91,7 +91,7 @@ class EmptyPoolsTest {
     }
 
     @Test
-    void whoeverAsksForLessGetsItAtOnce() {
+    void loweringTheMinimumTakesEffectAtOnce() {
         generation();
         generation(2);
         emptySince(1);
@@ -100,7 +100,7 @@ class EmptyPoolsTest {
     }
 
     @Test
-    void membersThatCannotComeAreNotWaitedFor() {
+    void drainedAndZeroWeightMembersAreNotAwaited() {
         generation();
         generation(2);
         emptySince(1);
@@ -111,7 +111,7 @@ class EmptyPoolsTest {
     }
 
     @Test
-    void aSnapshotKeepsIt() {
+    void snapshotKeepsTheEmptyState() {
         generation(1);
         generation();
         generation(3);

@@ -44,7 +44,7 @@ class ObjectRevisionTest {
 
     /** What an entry has changed says its revision; all else says what it has said before. */
     @SeededTest(30)
-    void anObjectSaysWhichRevisionChangedItLast(long seed) {
+    void objectRecordsItsLastRevision(long seed) {
         var source = new RandomCommands(seed);
         ClusterState before = ClusterState.empty();
         for (int i = 0; i < 400; i++) {
@@ -112,7 +112,7 @@ class ObjectRevisionTest {
     }
 
     @Test
-    void aWriteIsDoneOnTheObjectThatItsAuthorHasSeen() {
+    void writeRequiresTheExpectedObjectRevision() {
         String name = memberName();
         long seen = revision(ObjectKind.MEMBER, name);
         assertInstanceOf(Outcome.Done.class, write(label(ObjectKind.MEMBER, name, "a"), seen));
@@ -141,20 +141,20 @@ class ObjectRevisionTest {
     }
 
     @Test
-    void whatDoesNotExistHasNoRevision() {
+    void missingObjectHasNoRevision() {
         String message = refused(Cause.CHANGED, label(ObjectKind.POOL, "nowhere", "b"), 7);
         assertTrue(message.startsWith("pools[nowhere] does not exist"), message);
         refused(Cause.CHANGED, label(ObjectKind.MEMBER, "nowhere", "b"), 7);
     }
 
     @Test
-    void aWriteOfManyObjectsCannotExpectOne() {
+    void multiObjectWriteCannotExpectAnObjectRevision() {
         String message = refused(Cause.INVALID, new Command.Batch(List.of()), 7);
         assertTrue(message.contains("applies only to a write of one object"), message);
     }
 
     @Test
-    void aPoolsWritesBeyondEditsExpectThePool() {
+    void poolOperationsExpectThePoolsRevision() {
         String pool = state.model().pools().values().stream()
                 .findFirst()
                 .orElseThrow()

@@ -70,7 +70,7 @@ class AddressClaimsTest {
     }
 
     @Test
-    void whatAnswersIsReachableAndFromTheNetwork() {
+    void respondingHostIsReachableAndLearnedFromTheNetwork() {
         assertEquals(NeighbourView.State.REACHABLE, view().state());
         assertEquals(NeighbourView.Source.NETWORK, view().source());
         assertTrue(view().confirmed().orElseThrow().compareTo(Duration.ofMillis(1100)) < 0);
@@ -78,7 +78,7 @@ class AddressClaimsTest {
     }
 
     @Test
-    void anAddressThatMovesSilentlyIsFollowedAndTheKernelToo() {
+    void silentMoveIsFollowedAndUpdatesTheKernel() {
         answers(NEW);
         Duration took = cluster.until(() -> sendsTo(NEW), LIMIT);
         assertTrue(took.compareTo(Duration.ofMillis(1700)) < 0, took::toString);
@@ -97,7 +97,7 @@ class AddressClaimsTest {
     }
 
     @Test
-    void anAnnouncementIsFollowedWithinTheTimeThatTheOldStationHasToAnswer() {
+    void announcementIsFollowedOnceTheOldHostFailsToRespond() {
         cluster.run(Duration.ofMillis(620));
         answers(NEW);
         hears(NEW, Origin.NETWORK);
@@ -106,7 +106,7 @@ class AddressClaimsTest {
     }
 
     @Test
-    void aFalseAnnouncementMovesNothingWhileTheStationAnswers() {
+    void falseAnnouncementIsIgnoredWhileTheHostResponds() {
         for (int i = 0; i < 20; i++) {
             hears(new MacAddress(NEW.value() + i), Origin.NETWORK);
             cluster.run(Duration.ofMillis(140));
@@ -121,7 +121,7 @@ class AddressClaimsTest {
     }
 
     @Test
-    void aStationThatWasNotAskedIsNeitherSilentNorReplaced() {
+    void unprobedHostIsNeitherSilentNorReplaced() {
         n2.trouble = Optional.of("no buffer space");
         for (int i = 0; i < 20; i++) {
             hears(NEW, Origin.NETWORK);
@@ -137,7 +137,7 @@ class AddressClaimsTest {
     }
 
     @Test
-    void twoStationsAreNamedOnceAndTheOneInUseStaysUntilItGoes() {
+    void duplicateAddressIsReportedOnceAndTheCurrentHostIsKept() {
         answers(OLD, NEW);
         cluster.run(Duration.ofSeconds(20));
         assertTrue(sendsTo(OLD));
@@ -150,7 +150,7 @@ class AddressClaimsTest {
     }
 
     @Test
-    void aStationThatStopsAnsweringKeepsItsAddressAndIsSilent() {
+    void unresponsiveHostKeepsItsAddressAndIsMarkedSilent() {
         n2.stations.clear();
         cluster.run(Duration.ofSeconds(10));
         assertTrue(sendsTo(OLD));
@@ -158,14 +158,14 @@ class AddressClaimsTest {
     }
 
     @Test
-    void theKernelIsCorrectedWhenItThinksOtherwiseAndTheStationAnswers() {
+    void wrongKernelEntryIsCorrectedWhileTheHostResponds() {
         n2.neighbours("p2", macs -> macs.put(BE1, NEW));
         cluster.until(() -> OLD.equals(kernelsBe1()), LIMIT);
         assertTrue(sendsTo(OLD));
     }
 
     @Test
-    void theKernelCountsWhenNoStationHasSpokenForLong() {
+    void kernelEntryIsUsedAfterLongSilence() {
         n2.stations.clear();
         cluster.run(Duration.ofSeconds(31));
         n2.neighbours("p2", macs -> macs.put(BE1, NEW));
@@ -174,7 +174,7 @@ class AddressClaimsTest {
     }
 
     @Test
-    void strangersAreNotRemembered() {
+    void unwatchedAddressesAreNotStored() {
         NodeState before = n2.state();
         n2.deliver(new NodeEvent.NeighbourUpdates(LongStream.range(0, 5000)
                 .mapToObj(i -> new NeighbourUpdate(
@@ -187,7 +187,7 @@ class AddressClaimsTest {
     }
 
     @Test
-    void aStaticMacAddressIsUsedAndTheDifferenceIsSaidOnce() {
+    void staticMacAddressIsUsedAndAMismatchIsLoggedOnce() {
         cluster.log.operator(Command.setMemberMac("web", "be1", Optional.of(new MacAddress(NEW.value()))));
         cluster.until(() -> sendsTo(NEW), LIMIT);
         cluster.run(Duration.ofSeconds(5));
@@ -203,7 +203,7 @@ class AddressClaimsTest {
     }
 
     @Test
-    void aFailedProbeAsksAtOnce() {
+    void failedProbeTriggersResolutionAtOnce() {
         n2.forget();
         n2.answering.remove(ClusterFixture.BE1);
         MonotonicTime before = cluster.now();
@@ -218,7 +218,7 @@ class AddressClaimsTest {
     }
 
     @Test
-    void manyAddressesAreAskedForLessOften() {
+    void manyAddressesAreResolvedLessOften() {
         assertEquals(Duration.ofSeconds(1), NeighbourResolution.period(1));
         assertEquals(Duration.ofSeconds(1), NeighbourResolution.period(500));
         assertEquals(Duration.ofSeconds(20), NeighbourResolution.period(10_000));
@@ -226,7 +226,7 @@ class AddressClaimsTest {
 
     /** Whatever is said: an address is never lost, is one that was said, and is the station's that alone answers. */
     @SeededTest(40)
-    void theOneThatAloneAnswersIsFound(long seed) {
+    void onlyRespondingHostIsSelected(long seed) {
         var random = new Random(seed);
         for (int round = 0; round < 15; round++) {
             switch (random.nextInt(4)) {

@@ -42,7 +42,7 @@ class ChangedMonitorTest {
     }
 
     @Test
-    void whatFailsAllTakesNobodyOutEvenUnderAnotherLeaderThatHasJustStarted() {
+    void monitorThatFailsAllMembersRemovesNoneUnderANewLeader() {
         change("/moved");
         ALL.forEach(member -> cluster.answers(member, false));
         cluster.run(Duration.ofSeconds(20));
@@ -71,7 +71,7 @@ class ChangedMonitorTest {
     }
 
     @Test
-    void onceAllHavePassedItTheirFailureIsTheirs() {
+    void failureCountsAfterAllMembersHavePassed() {
         change("/moved");
         Duration trial = cluster.until(() -> !untried(), Duration.ofSeconds(10));
         assertTrue(trial.compareTo(Duration.ofSeconds(4)) > 0, "nobody is taken for well by the old monitor: " + trial);
@@ -80,7 +80,7 @@ class ChangedMonitorTest {
     }
 
     @Test
-    void whomItFailsAloneLeaves() {
+    void singleMemberThatFailsTheNewMonitorIsRemoved() {
         change("/moved");
         cluster.answers(ClusterFixture.BE1, false);
         cluster.until(() -> eligible().equals(List.of(2, 3, 4)), Duration.ofSeconds(10));

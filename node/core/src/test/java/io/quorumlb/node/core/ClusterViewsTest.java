@@ -31,7 +31,7 @@ class ClusterViewsTest {
     }
 
     @Test
-    void everyNodeHasProvenEverything() {
+    void everyNodeHasVerifiedEveryPool() {
         ClusterView view = ClusterViews.of(n1.state(), cluster.now());
         assertTrue(view.converged());
         assertEquals("CONVERGED 3/3", view.summary());
@@ -48,7 +48,7 @@ class ClusterViewsTest {
     }
 
     @Test
-    void whenACertificateEndsIsHeardByAll() {
+    void certificateExpiryReachesAllNodes() {
         assertEquals(Optional.empty(), heardEnd());
         for (String end : List.of("2030-01-02T03:04:05Z", "2031-01-02T03:04:05Z")) {
             n3.deliver(new NodeEvent.CertificatesChecked(
@@ -90,7 +90,7 @@ class ClusterViewsTest {
     }
 
     @Test
-    void aNodeThatWasNeverHeardOfIsNamed() {
+    void nodeThatNeverReportedIsListed() {
         SimCluster fresh = SimCluster.started();
         fresh.node(ClusterFixture.N3).frozen = true;
         ClusterFixture.configure(fresh.log);
@@ -112,7 +112,7 @@ class ClusterViewsTest {
 
     /** It ends half a second after it has said so. */
     @Test
-    void whyANodeHasEndedIsKnownToTheOthersAfterwards() {
+    void exitReasonOfANodeReachesItsPeers() {
         String reason = "the log in /var/lib/quorumlb/raft cannot be written (No space left on device): make room";
         assertTrue(n3.state().ready());
         n3.deliver(new NodeEvent.LogFailed(reason));
@@ -128,7 +128,7 @@ class ClusterViewsTest {
     }
 
     @Test
-    void aNodeWithoutSwitchSaysWhy() {
+    void nodeWithoutASwitchReportsTheReason() {
         n3.ovs.reachable = false;
         cluster.run(Duration.ofSeconds(3));
         assertEquals(

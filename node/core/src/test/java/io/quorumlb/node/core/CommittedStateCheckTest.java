@@ -48,7 +48,7 @@ class CommittedStateCheckTest {
     }
 
     @Test
-    void nodesThatHoldTheSameSayNothing() {
+    void equalStatesReportNothing() {
         cluster.run(Duration.ofMinutes(2));
         for (NodeDriver node : cluster.nodes()) {
             assertEquals(List.of(), findings(node));

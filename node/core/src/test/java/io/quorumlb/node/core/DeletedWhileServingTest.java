@@ -81,7 +81,7 @@ class DeletedWhileServingTest {
     }
 
     @Test
-    void itIsReachedByItsOldConnectionsForAsLongAsTheHandoverLasts() {
+    void deletedMemberKeepsItsConnectionsDuringTheHandover() {
         delete("be1");
         assertTrue(inHandover());
         assertEquals(set(1, 2, 3, 4), reached());
@@ -91,7 +91,7 @@ class DeletedWhileServingTest {
     }
 
     @Test
-    void aMachineThatStartsMeanwhileFindsOutWhereItIs() {
+    void hostThatStartsDuringTheHandoverResolvesTheDeletedMember() {
         delete("be1");
         var ovs = cluster.node(ClusterFixture.N2).ovs;
         ovs.flows.clear();
@@ -111,7 +111,7 @@ class DeletedWhileServingTest {
     }
 
     @Test
-    void oneThatIsDeletedAfterItsDrainIsGone() {
+    void memberDeletedAfterItsDrainIsRemoved() {
         cluster.admin("be1", AdminState.DRAINED);
         cluster.run(SETTLED);
         assertEquals(set(1, 2, 3, 4), reached());
@@ -122,7 +122,7 @@ class DeletedWhileServingTest {
     }
 
     @Test
-    void whoIsCreatedAgainIsReachedByOldConnectionsAndNewOnes() {
+    void recreatedMemberGetsOldAndNewConnections() {
         delete("be1");
         int other = create("other", "10.20.0.2:8080");
         assertEquals(set(1, 2, 3, 4, other), reached(), "the same server under another name");

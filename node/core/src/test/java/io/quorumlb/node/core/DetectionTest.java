@@ -45,7 +45,7 @@ class DetectionTest {
     }
 
     @Test
-    void aMemberThatOneObserverLosesIsLookedAtByAllAndStays() {
+    void memberThatOneObserverLosesIsProbedByAllAndStays() {
         SimCluster cluster = SimCluster.converged();
         long before = cluster.generation();
         cluster.node(ClusterFixture.N2).answering.remove(ClusterFixture.BE1);
@@ -58,7 +58,7 @@ class DetectionTest {
     }
 
     @Test
-    void aMomentOfTroubleThatAllSeeIsNotThreeFailures() {
+    void briefOutageDoesNotCountAsThreeFailures() {
         SimCluster cluster = SimCluster.converged();
         long before = cluster.generation();
         for (int i = 0; i < TRIALS; i++) {

@@ -186,7 +186,7 @@ class DigestAgreementTest {
     }
 
     @Test
-    void ofThreeTheOneThatDiffersFromTheCommittedDigestIsDivergedAndWantsToLeave() {
+    void singleNodeWithAnotherDigestIsDivergedAndLeavesService() {
         start(3);
         commit(Optional.of(OTHER));
         others(OTHER, OTHER);
@@ -210,7 +210,7 @@ class DigestAgreementTest {
     }
 
     @Test
-    void ofFiveAMajorityBehindTheCommittedDigestMakesTheOtherTwoDiverged() {
+    void twoOfFiveNodesWithAnotherDigestAreDiverged() {
         start(5);
         commit(Optional.of(OTHER));
         others(OTHER, OTHER, THIRD);
@@ -225,7 +225,7 @@ class DigestAgreementTest {
     }
 
     @Test
-    void aDivergedLeaderGivesItsOfficeAwayAndPlansNothing() {
+    void divergedLeaderStepsDownAndPlansNothing() {
         start(3);
         commit(Optional.of(OTHER));
         others(OTHER, OTHER);
@@ -237,7 +237,7 @@ class DigestAgreementTest {
     }
 
     @Test
-    void aLeaderThatAMajorityRefutesResignsPlansNothingAndNobodyLeaves() {
+    void leaderRefutedByAMajorityStepsDownAndNoNodeLeaves() {
         start(3);
         node.muted.add(NodeEffect.TransferLeadership.class);
         others(OTHER, OTHER);
@@ -256,7 +256,7 @@ class DigestAgreementTest {
     }
 
     @Test
-    void ofFiveTwoAgainstTheLeaderAreNotEnough() {
+    void twoOfFiveNodesDoNotRefuteTheLeader() {
         // A leader that hears nobody for long hands the leadership over for that.
         others(TABLE, TABLE, TABLE, TABLE);
         start(5, Duration.ofSeconds(2));
@@ -298,7 +298,7 @@ class DigestAgreementTest {
     }
 
     @Test
-    void whatWasBuiltFromAnEarlierGenerationDoesNotCount() {
+    void digestOfAnEarlierGenerationIsIgnored() {
         SimCluster cluster = SimCluster.converged();
         NodeDriver n1 = cluster.node(ClusterFixture.N1);
         for (int i = 0; i < 5; i++) {

@@ -52,7 +52,7 @@ class DisabledLoadBalancerTest {
     }
 
     @Test
-    void itsVipIsNotAnnouncedUntilItIsEnabledAndTheFlowsStay() {
+    void disabledVipIsNotAnnouncedButKeepsItsFlows() {
         takeOver();
         assertEquals(3, announcing(), "who owns a VIP changes nothing");
         SortedSet<FlowKey> before = flows();

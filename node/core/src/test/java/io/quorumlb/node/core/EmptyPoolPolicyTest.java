@@ -117,7 +117,7 @@ class EmptyPoolPolicyTest {
     }
 
     @Test
-    void withoutAnotherWordPacketsAreDroppedAndTheRouteStays() {
+    void defaultPolicyDropsPacketsAndKeepsTheRoute() {
         allDie();
         assertEquals(only(ClusterFixture.WEB), found());
         assertEquals(new TreeSet<>(), owners(ClusterFixture.WEB));
@@ -137,7 +137,7 @@ class EmptyPoolPolicyTest {
     }
 
     @Test
-    void whoseClientsNobodyServesIsAProblemUntilSomebodyIsBack() {
+    void unservedListenerIsAProblemUntilAMemberReturns() {
         List<String> before = cluster.node(ClusterFixture.N2).report().problems();
         assertEquals(
                 List.of(),
@@ -197,7 +197,7 @@ class EmptyPoolPolicyTest {
     }
 
     @Test
-    void itHoldsUntilEnoughMembersAreBack() {
+    void policyAppliesUntilEnoughMembersReturn() {
         cluster.log.operator(Command.setMinEligible("web", 2));
         policy(new EmptyPolicy.FailOpen());
         allDie();
@@ -216,7 +216,7 @@ class EmptyPoolPolicyTest {
 
     /** The new table is not there before the member can be reached: until then the row must not lead to it. */
     @Test
-    void itHoldsUntilTheTableWithTheNewMemberIsInstalled() {
+    void policyAppliesUntilTheNewTableIsInstalled() {
         policy(new EmptyPolicy.FailOpen());
         allDie();
         for (NodeDriver node : cluster.nodes()) {

@@ -39,7 +39,7 @@ class FeatureLevelUpgradeTest {
     }
 
     @Test
-    void whatEveryNodeKnowsIsCommittedOnce() {
+    void levelThatAllNodesSupportIsCommittedOnce() {
         cluster.log.elect(ClusterFixture.N1);
         int known = FeatureLevel.known();
         cluster.until(() -> committed() == known, SOON);

@@ -60,7 +60,7 @@ class FlowReconcilerTest {
     }
 
     @Test
-    void theSwitchHoldsTheCommittedTableAndTheNodeReportsWhatItReadBack() {
+    void committedTableIsInstalledAndItsReadBackIsReported() {
         PoolReport web = n2.web();
         assertEquals(InstallState.CONVERGED, web.state());
         assertEquals(cluster.generation(), web.generation());
@@ -71,7 +71,7 @@ class FlowReconcilerTest {
     }
 
     @Test
-    void aRestartedControllerAdoptsWhatTheSwitchHoldsAndSendsNothing() {
+    void restartedControllerAdoptsTheFlowsAndSendsNothing() {
         SortedMap<FlowKey, Flow> before = new TreeMap<>(n2.ovs.flows);
         NodeDriver fresh = restarted();
         cluster.run(Duration.ofSeconds(10));
@@ -119,7 +119,7 @@ class FlowReconcilerTest {
     }
 
     @Test
-    void aChangeOfOnePoolIsProvenByReadingThatPoolAlone() {
+    void changeOfOnePoolIsVerifiedByDumpingOnlyThatPool() {
         n2.forget();
         cluster.admin("be1", AdminState.DRAINED);
         cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), SECOND);
@@ -131,7 +131,7 @@ class FlowReconcilerTest {
     }
 
     @Test
-    void whatAPoolsOwnReadingFindsWrongIsNoProof() {
+    void poolDumpWithADifferenceDoesNotVerify() {
         n2.ovs.refusesSilently.add(SLOT_17);
         n2.ovs.flows.remove(SLOT_17);
         cluster.admin("be1", AdminState.DRAINED);
@@ -143,7 +143,7 @@ class FlowReconcilerTest {
     }
 
     @Test
-    void manyChangesDoNotPutOffTheAudit() {
+    void manyChangesDoNotDelayTheAudit() {
         n2.forget();
         for (int i = 0; i < 20; i++) {
             cluster.admin("be1", i % 2 == 0 ? AdminState.DRAINED : AdminState.ENABLED);
@@ -155,7 +155,7 @@ class FlowReconcilerTest {
     }
 
     @Test
-    void aSwitchLostWhileAPoolIsReadIsReadWhole() {
+    void switchLostDuringAPoolDumpGetsAFullDump() {
         n2.muted.add(NodeEffect.ReadPools.class);
         cluster.admin("be1", AdminState.DRAINED);
         cluster.until(() -> !n2.wanted(NodeEffect.ReadPools.class).isEmpty(), SECOND);
@@ -185,7 +185,7 @@ class FlowReconcilerTest {
     }
 
     @Test
-    void aFlowAlteredToAnotherMemberIsPutRightAndCounted() {
+    void flowAlteredToAnotherMemberIsRepairedAndCounted() {
         Flow good = Optional.ofNullable(n2.ovs.flows.get(SLOT_17)).orElseThrow();
         long other = good.toString().contains("set_field:0x2->reg2") ? 3 : 2;
         Flow altered = new Flow(
@@ -232,7 +232,7 @@ class FlowReconcilerTest {
     }
 
     @Test
-    void whatTheKernelForgetsStaysInTheSwitch() {
+    void expiredNeighbourEntryKeepsItsFlows() {
         n2.neighbours("p2", SortedMap::clear);
         n2.neighbours("uplink", SortedMap::clear);
         cluster.run(Duration.ofSeconds(5));
@@ -278,7 +278,7 @@ class FlowReconcilerTest {
     }
 
     @Test
-    void aTableThatDiffersFromTheCommittedDigestIsNeverInstalledAndTheMajorityIsRight() {
+    void tableThatDiffersFromTheCommittedDigestIsNeverInstalled() {
         SortedMap<FlowKey, Flow> before = new TreeMap<>(n2.ovs.flows);
         SortedMap<Integer, Integer> weights = new TreeMap<>();
         weights.put(2, 1);
@@ -303,7 +303,7 @@ class FlowReconcilerTest {
     }
 
     @Test
-    void aLostSwitchIsSaidAndAfterItsReturnEverythingIsReadAndInstalledAnew() {
+    void lostSwitchIsReportedAndReinstalledAfterItsReturn() {
         SortedMap<FlowKey, Flow> before = new TreeMap<>(n2.ovs.flows);
         n2.ovs.reachable = false;
         n2.ovs.flows.clear();
@@ -326,7 +326,7 @@ class FlowReconcilerTest {
     }
 
     @Test
-    void aChangeThatDoesNotHoldIsRepeatedByTheAuditAndSaidOnce() {
+    void ineffectiveChangeIsRepeatedByTheAuditAndLoggedOnce() {
         n2.ovs.flows.remove(SLOT_17);
         n2.ovs.refusesSilently.add(SLOT_17);
         cluster.run(Duration.ofSeconds(10));
@@ -341,7 +341,7 @@ class FlowReconcilerTest {
     }
 
     @Test
-    void aChangeThatIsNotConfirmedActiveIsProvenByReadingAndCostsNoRoute() {
+    void unconfirmedChangeIsVerifiedByADumpAndKeepsTheRoute() {
         n2.ovs.confirms = false;
         cluster.admin("be4", AdminState.DRAINED);
         cluster.until(() -> n2.web().state() == InstallState.CONVERGED && changes(n2) == 1, SECOND);
@@ -353,7 +353,7 @@ class FlowReconcilerTest {
     }
 
     @Test
-    void aRefusedChangeLeavesWhatIsKnownOfTheSwitchAndIsTriedAgainInPeace() {
+    void rejectedChangeKeepsTheKnownFlowsAndIsRetriedAfterADelay() {
         n2.ovs.refuses = true;
         cluster.admin("be4", AdminState.DRAINED);
         cluster.run(Duration.ofSeconds(5));
@@ -365,7 +365,7 @@ class FlowReconcilerTest {
     }
 
     @Test
-    void flowsOfADeletedMemberGo() {
+    void flowsOfADeletedMemberAreRemoved() {
         cluster.admin("be4", AdminState.DRAINED);
         cluster.run(SECOND);
         cluster.log.operator(new Command.DeleteMember("web", "be4"));

@@ -54,7 +54,7 @@ class FlowRepairTest {
     }
 
     @Test
-    void whatIsToldIsPutRightAtOnceAndCountedByKind() {
+    void reportedChangeIsRepairedAtOnceAndCountedByKind() {
         cluster.run(Duration.ofMillis(500));
         n2.ovs.flows.remove(SLOT_17);
         n2.deliver(new NodeEvent.FlowsModified());
@@ -98,7 +98,7 @@ class FlowRepairTest {
     }
 
     @Test
-    void aNoticeWithoutADifferenceCostsAReadingAndNothingElse() {
+    void notificationWithoutADifferenceCostsOnlyADump() {
         n2.forget();
         for (int i = 0; i < 1000; i++) {
             n2.deliver(new NodeEvent.FlowsModified());
@@ -110,7 +110,7 @@ class FlowRepairTest {
     }
 
     @Test
-    void whoFightsUsIsNamedOnceAndSlowedDownAndTheEndIsSaid() {
+    void repeatedInterferenceIsLoggedOnceThrottledAndItsEndIsLogged() {
         n2.forget();
         for (int i = 0; i < 150; i++) {
             alter(SLOT_17);
@@ -148,7 +148,7 @@ class FlowRepairTest {
     }
 
     @Test
-    void aRestartOfTheSwitchIsSeenAtOnceAndSaidWithItsTime() {
+    void switchRestartIsDetectedAtOnceAndLoggedWithItsDuration() {
         SortedMap<FlowKey, Flow> before = new TreeMap<>(n2.ovs.flows);
         n2.ovs.flows.clear();
         n2.ovs.reachable = false;
@@ -172,7 +172,7 @@ class FlowRepairTest {
 
     /** Sorting many flows takes longer than it takes to tell of the connection's end. */
     @Test
-    void aReadingOfTheSwitchBeforeItsRestartProvesNothing() {
+    void dumpFromBeforeASwitchRestartVerifiesNothing() {
         SortedMap<FlowKey, Flow> before = new TreeMap<>(n2.ovs.flows);
         n2.forget();
         n2.muted.add(NodeEffect.ReadSwitch.class);
@@ -224,7 +224,7 @@ class FlowRepairTest {
     }
 
     @Test
-    void whatIsWrongInTheDatabaseIsSaidOnceAndItsEndToo() {
+    void databaseProblemAndItsEndAreLoggedOnce() {
         n2.deliver(new NodeEvent.DatabaseRead(database("3.1.0", "secure", List.of())));
         cluster.run(TICK);
         assertEquals("3.1.0", datapath().version());
@@ -252,7 +252,7 @@ class FlowRepairTest {
     }
 
     @Test
-    void anotherVersionMakesWhatWasKnownVoid() {
+    void switchVersionChangeInvalidatesTheKnownFlows() {
         n2.deliver(new NodeEvent.DatabaseRead(database("3.1.0", "secure", List.of())));
         cluster.run(Duration.ofMillis(500));
         n2.forget();

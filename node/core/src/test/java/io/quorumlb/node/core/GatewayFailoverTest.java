@@ -108,7 +108,7 @@ class GatewayFailoverTest {
 
     /** Who gets replies from now on may have forgotten which VIPs were asked. */
     @Test
-    void whoeverCarriesRequestsTellsAgainWhenRepliesTakeAnotherWay() {
+    void vipMarksAreResentWhenRepliesTakeAnotherPath() {
         assertEquals(0, cluster.node(N2).wanted(NodeEffect.ResendVipMarks.class).size());
         freeze(N3);
         cluster.until(this::away, Duration.ofSeconds(3));
@@ -121,7 +121,7 @@ class GatewayFailoverTest {
     }
 
     @Test
-    void soDoTheLeaders() {
+    void gatewaysOfAFrozenLeaderFailOverToo() {
         freeze(N1);
         cluster.run(SECOND);
         cluster.log.elect(N2);
@@ -153,7 +153,7 @@ class GatewayFailoverTest {
 
     /** A kernel that sends the looks to an old MAC address makes a dead node of a dead controller. */
     @Test
-    void whereASilentNodeIsIsAskedAnewOnce() {
+    void macAddressOfASilentNodeIsResolvedAgain() {
         cluster.node(N3).frozen = true;
         cluster.run(Duration.ofSeconds(3));
         assertEquals(
@@ -166,7 +166,7 @@ class GatewayFailoverTest {
     }
 
     @Test
-    void oneAnswerAnywhereCountsMoreThanTheLeadersSilence() {
+    void responseToAnyNodeOverridesTheLeadersFailedProbe() {
         cluster.node(N3).frozen = true;
         cluster.node(N1).pathAnswers = _ -> false;
         cluster.run(Duration.ofSeconds(5));
@@ -174,7 +174,7 @@ class GatewayFailoverTest {
     }
 
     @Test
-    void whoCannotLookSaysNothingOfAnothersPath() {
+    void nodeThatCannotProbeReportsNoPathState() {
         cluster.node(N3).frozen = true;
         cluster.nodes().forEach(node -> node.trouble = Optional.of("too many open files"));
         cluster.run(Duration.ofSeconds(5));
@@ -183,7 +183,7 @@ class GatewayFailoverTest {
 
     /** A firewall's refusals are rationed: one a second for each who asks. */
     @Test
-    void oneAnswerASecondIsEnough() {
+    void oneResponsePerSecondKeepsTheGateways() {
         cluster.node(N3).frozen = true;
         cluster.run(SECOND);
         for (int i = 0; i < 8; i++) {
@@ -197,13 +197,13 @@ class GatewayFailoverTest {
     }
 
     @Test
-    void aControllerThatDoesNotComeBackLosesThemAtLast() {
+    void absentControllerEventuallyLosesItsGateways() {
         cluster.node(N3).frozen = true;
         cluster.until(this::away, Duration.ofSeconds(22));
     }
 
     @Test
-    void aWokenNodeTellsNothingAndStopsAnsweringAndGetsItsOwnBackLater() {
+    void resumedNodeStopsRespondingAndRegainsItsGatewaysLater() {
         freeze(N3);
         cluster.until(this::away, Duration.ofSeconds(3));
         cluster.run(Duration.ofSeconds(4));
@@ -223,7 +223,7 @@ class GatewayFailoverTest {
     }
 
     @Test
-    void whoHasThemTellsAgainWhenTheirHomeIsBack() {
+    void failoverOwnerAnnouncesAgainWhenThePreferredOwnerReturns() {
         freeze(N3);
         cluster.until(this::away, Duration.ofSeconds(3));
         cluster.run(Duration.ofSeconds(5));
@@ -236,7 +236,7 @@ class GatewayFailoverTest {
     }
 
     @Test
-    void beforeItsReadBarrierAWokenNodeTellsNothing() {
+    void resumedNodeAnnouncesNothingBeforeItsReadBarrier() {
         freeze(N3);
         cluster.until(this::away, Duration.ofSeconds(3));
         cluster.run(SECOND);
@@ -249,7 +249,7 @@ class GatewayFailoverTest {
     }
 
     @Test
-    void withoutItsSwitchANodeLosesThemAfterMoreThanARestartTakes() {
+    void nodeLosesItsGatewaysIfItsSwitchIsDownLongerThanARestart() {
         cluster.node(N3).ovs.reachable = false;
         cluster.run(Duration.ofMillis(900));
         assertFalse(away());
@@ -261,7 +261,7 @@ class GatewayFailoverTest {
     /** Members would reply by a switch that has no rows for their replies. */
     @ParameterizedTest(name = "it leads: {0}")
     @ValueSource(booleans = {false, true})
-    void aMachineThatHasStartedGetsItsOwnBackOnlyAfterItsSwitchIsFilled(boolean leads) {
+    void rebootedHostRegainsItsGatewaysOnlyAfterItsFlowsAreInstalled(boolean leads) {
         freeze(N3);
         cluster.until(this::away, Duration.ofSeconds(3));
         startWithEmptySwitch(N3);
@@ -289,7 +289,7 @@ class GatewayFailoverTest {
     }
 
     @Test
-    void aChangeOnItsWayToTheSwitchDoesNotPutOffTheReturn() {
+    void pendingFlowChangeDoesNotDelayTheFailback() {
         freeze(N3);
         cluster.until(this::away, Duration.ofSeconds(3));
         thaw(N3);
@@ -303,7 +303,7 @@ class GatewayFailoverTest {
     }
 
     @Test
-    void nodesThatStartAreNotTakenForLost() {
+    void startingNodesAreNotTreatedAsFailed() {
         cluster.restartControllers(N1, N2, N3);
         cluster.log.elect(N2);
         cluster.run(Duration.ofSeconds(5));

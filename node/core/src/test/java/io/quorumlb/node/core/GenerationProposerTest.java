@@ -41,7 +41,7 @@ class GenerationProposerTest {
     }
 
     @Test
-    void aMemberThatEverybodySeesDownLeavesWithOneGeneration() {
+    void unanimouslyDownMemberLeavesInOneGeneration() {
         long before = cluster.generation();
         cluster.answers(ClusterFixture.BE1, false);
         Duration took = cluster.until(
@@ -78,7 +78,7 @@ class GenerationProposerTest {
     }
 
     @Test
-    void undecidedKeepsWhatWasCommitted() {
+    void undecidedMemberKeepsItsCommittedState() {
         long before = cluster.generation();
         leader.muted.add(NodeEffect.TransferLeadership.class);
         cluster.cut.addAll(List.of("n1-n2", "n1-n3"));
@@ -131,7 +131,7 @@ class GenerationProposerTest {
     }
 
     @Test
-    void aStaleProposalIsPlannedAnewAtOnce() {
+    void staleProposalIsReplannedAtOnce() {
         leader.muted.add(NodeEffect.Propose.class);
         cluster.admin("be1", AdminState.DRAINED);
         cluster.run(TICK);
@@ -145,7 +145,7 @@ class GenerationProposerTest {
     }
 
     @Test
-    void refusalsAndLostLeadershipAreNotAnsweredWithAStormOfProposals() {
+    void rejectionsAndLostLeadershipCauseNoProposalStorm() {
         leader.muted.add(NodeEffect.Propose.class);
         cluster.admin("be1", AdminState.DRAINED);
         for (int i = 0; i < 50; i++) {
@@ -176,7 +176,7 @@ class GenerationProposerTest {
     }
 
     @Test
-    void anotherLeaderGoesOnWhereTheFirstOneStopped() {
+    void newLeaderContinuesThePreviousLeadersWork() {
         cluster.node(ClusterFixture.N1).frozen = true;
         cluster.log.cutOff.add(ClusterFixture.N1);
         cluster.log.elect(ClusterFixture.N2);
@@ -229,7 +229,7 @@ class GenerationProposerTest {
     }
 
     @Test
-    void withoutALeaderNothingChangesAndTheNodeSaysSo() {
+    void withoutALeaderNothingChangesAndTheNodeReportsIt() {
         long before = cluster.generation();
         cluster.log.loseLeader();
         cluster.answers(ClusterFixture.BE1, false);

@@ -23,7 +23,7 @@ class GenerationVerificationsTest {
     }
 
     @Test
-    void allThreeHaveProvenTheCurrentGenerationAndAnyEarlierOne() {
+    void allNodesHaveVerifiedTheCurrentAndEarlierGenerations() {
         long current = cluster.generation();
         assertTrue(verification(current).complete());
         assertEquals(
@@ -34,7 +34,7 @@ class GenerationVerificationsTest {
     }
 
     @Test
-    void aReachableNodeThatHasNotProvenHoldsTheProofUp() {
+    void reachableUnverifiedNodeDelaysTheVerification() {
         cluster.node(ClusterFixture.N3).muted.add(NodeEffect.ChangeSwitch.class);
         cluster.admin("be1", AdminState.DRAINED);
         cluster.run(Duration.ofSeconds(1));
@@ -46,7 +46,7 @@ class GenerationVerificationsTest {
     }
 
     @Test
-    void aPausedNodeIsUnreachableAndTheProofIsCompleteByTheOthers() {
+    void verificationCompletesWithoutAPausedNode() {
         cluster.node(ClusterFixture.N3).frozen = true;
         cluster.run(Duration.ofSeconds(3));
         cluster.admin("be1", AdminState.DRAINED);

@@ -40,7 +40,7 @@ class HandoverEndsTest {
     }
 
     @Test
-    void flowsOfUdpAreRememberedSoonerAndAloneEverythingIs() {
+    void udpFlowsAreLearnedSooner() {
         cluster.log.operator(new Command.CreateListener(
                 "web", TestObjects.listener(0, "dns", ClusterFixture.VIP, Protocol.UDP, 53, ClusterFixture.WEB)));
         cluster.admin("be1", AdminState.DRAINED);
@@ -62,7 +62,7 @@ class HandoverEndsTest {
     }
 
     @Test
-    void whenANodeIsGoneThatIsSoAtOnce() {
+    void lostNodeMakesAllConnectionsLearnedAtOnce() {
         cluster.admin("be1", AdminState.DRAINED);
         cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), Duration.ofSeconds(2));
         assertEquals(Remembered.NOTHING, current().remembered());
@@ -102,7 +102,7 @@ class HandoverEndsTest {
     }
 
     @Test
-    void panicStaysPanicAndIsSaidOnce() {
+    void panicContinuesAndIsLoggedOnce() {
         cluster.log.operator(Command.setPoolGuards(
                 "web",
                 new PoolGuards(
@@ -121,7 +121,7 @@ class HandoverEndsTest {
 
     @Test
     @Tag("long")
-    void whenNoOlderOneWasHeardForAnHourItIsOver() {
+    void handoverEndsAfterAnHourWithoutOldConnections() {
         cluster.admin("be1", AdminState.DRAINED);
         cluster.until(() -> current().remembered() == Remembered.EVERYTHING, Duration.ofMinutes(6));
         cluster.until(() -> current().handoverFrom() == 0, Duration.ofMinutes(62));

@@ -24,7 +24,7 @@ class LeaderStepDownTest {
     }
 
     @Test
-    void aDeafLeaderGivesItsOfficeToOneThatObserves() {
+    void leaderWithoutObservationsTransfersToANodeThatHasThem() {
         cluster.cut.addAll(List.of("n1-n2", "n1-n3"));
         cluster.run(Duration.ofSeconds(10));
         assertEquals(0, given(), "three times the freshness limit of 3 s, after the records have become old");
@@ -44,7 +44,7 @@ class LeaderStepDownTest {
     }
 
     @Test
-    void whoFellSilentLongBeforeTheOthersIsGivenNothing() {
+    void longSilentNodeIsNotChosenAsSuccessor() {
         cluster.cut.addAll(List.of("n1-n2", "n2-n3"));
         cluster.run(Duration.ofSeconds(30));
         cluster.cut.add("n1-n3");
@@ -55,21 +55,21 @@ class LeaderStepDownTest {
     }
 
     @Test
-    void oneVoterThatIsHeardIsEnoughOfThree() {
+    void observationsOfOneOtherVoterSufficeAmongThree() {
         cluster.cut.addAll(List.of("n1-n2", "n2-n3"));
         cluster.run(Duration.ofSeconds(30));
         assertEquals(0, given());
     }
 
     @Test
-    void recordsWithoutFreshObservationsAreNotHeard() {
+    void recordsWithoutFreshObservationsDoNotCount() {
         cluster.node(ClusterFixture.N2).muted.add(NodeEffect.Probe.class);
         cluster.node(ClusterFixture.N3).muted.add(NodeEffect.Probe.class);
         cluster.until(() -> given() == 1, Duration.ofSeconds(16));
     }
 
     @Test
-    void whatFailsIsNotTriedAgainBeforeTenSeconds() {
+    void failedTransferIsRetriedAfterTenSeconds() {
         n1.muted.add(NodeEffect.TransferLeadership.class);
         cluster.cut.addAll(List.of("n1-n2", "n1-n3"));
         cluster.run(Duration.ofSeconds(60));
@@ -84,7 +84,7 @@ class LeaderStepDownTest {
     }
 
     @Test
-    void aLeaderWhoseDiskIsStuckGivesItsOfficeToOneWhoseDiskIsWell() {
+    void leaderWithAStuckDiskTransfersToANodeWithAHealthyOne() {
         pace(DiskLatency.SLOW, ClusterFixture.N1, ClusterFixture.N2);
         assertEquals(0, given(), "a slow disk is no reason");
         pace(DiskLatency.STUCK, ClusterFixture.N1);
@@ -109,7 +109,7 @@ class LeaderStepDownTest {
     }
 
     @Test
-    void aLeaderWhoseLogDoesNotReachANodeGivesWayOnce() {
+    void leaderThatCannotReplicateToANodeStepsDownOnce() {
         NodeDriver n3 = cluster.node(ClusterFixture.N3);
         unserved(ClusterFixture.N2);
         cluster.run(Duration.ofSeconds(19));
@@ -130,7 +130,7 @@ class LeaderStepDownTest {
     }
 
     @Test
-    void whoCouldNotGiveWayTriesAgain() {
+    void failedStepDownIsRetried() {
         n1.muted.add(NodeEffect.TransferLeadership.class);
         unserved(ClusterFixture.N2);
         cluster.run(Duration.ofSeconds(45));
@@ -138,7 +138,7 @@ class LeaderStepDownTest {
     }
 
     @Test
-    void aClusterThatHasNothingToObserveIsNotDeaf() {
+    void leaderStaysIfThereIsNothingToObserve() {
         SimCluster empty = SimCluster.started();
         empty.log.elect(ClusterFixture.N1);
         empty.run(Duration.ofSeconds(30));

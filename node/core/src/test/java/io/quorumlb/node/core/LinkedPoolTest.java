@@ -60,7 +60,7 @@ class LinkedPoolTest {
     }
 
     @Test
-    void aDrainTakesItOutOfBoth() {
+    void drainRemovesTheMemberFromBothPools() {
         cluster.log.operator(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
         serve(ClusterFixture.WEB, List.of(2, 3, 4));
         serve(TLS, List.of(6, 7, 8));

@@ -76,7 +76,7 @@ class MaintenanceTest {
     }
 
     @Test
-    void itLeadsNoLongerThanItTakesToGiveThatAway() {
+    void nodeInMaintenanceTransfersLeadershipAtOnce() {
         set(N2, Service.OUT);
         cluster.run(SOON);
         cluster.log.elect(N2);
@@ -84,7 +84,7 @@ class MaintenanceTest {
     }
 
     @Test
-    void aRestartChangesNothingAndItReturnsWhenAsked() {
+    void maintenanceSurvivesARestartAndEndsOnRequest() {
         set(N3, Service.OUT);
         cluster.until(() -> !announced(N3) && !ownsGateways(N3), SOON);
         cluster.restartControllers(N3);
@@ -97,7 +97,7 @@ class MaintenanceTest {
     }
 
     @Test
-    void itReturnsOnlyWithItsTables() {
+    void nodeReturnsOnlyWithVerifiedTables() {
         set(N3, Service.OUT);
         cluster.until(() -> !announced(N3), SOON);
         cluster.node(N3).ovs.reachable = false;
@@ -113,7 +113,7 @@ class MaintenanceTest {
 
     /** Where slots have just moved, connections that come from elsewhere must find their members. */
     @Test
-    void theOthersAreReadyForItsConnectionsBeforeItsRoutesGo() {
+    void peersAreReadyBeforeTheRoutesAreWithdrawn() {
         cluster.admin("be1", AdminState.DRAINED);
         cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, N1, N2, N3), SOON);
         set(N2, Service.OUT);
@@ -132,7 +132,7 @@ class MaintenanceTest {
     }
 
     @Test
-    void nothingIsWrongMeanwhile() {
+    void maintenanceIsNotReportedAsAProblem() {
         set(N3, Service.OUT);
         cluster.run(SOON);
         cluster.node(N3).frozen = true;
@@ -152,7 +152,7 @@ class MaintenanceTest {
     }
 
     @Test
-    void aNodeThatTheOthersNeedIsNotLetGo() {
+    void maintenanceOfARequiredNodeIsRejected() {
         assertEquals(Optional.empty(), objection(N1, N2));
         cluster.node(N3).frozen = true;
         cluster.run(Duration.ofSeconds(3));

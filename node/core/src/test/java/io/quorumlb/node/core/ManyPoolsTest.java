@@ -83,7 +83,7 @@ class ManyPoolsTest {
     }
 
     @Test
-    void someAreChangedAndProvenAtATimeUntilAllAre() {
+    void poolsAreInstalledAndVerifiedInBatches() {
         moveTheMember();
         cluster.until(() -> !changes().isEmpty(), Duration.ofSeconds(3));
         cluster.until(() -> changes().size() == 4 && converged() == POOLS + 1, Duration.ofSeconds(1));
@@ -98,7 +98,7 @@ class ManyPoolsTest {
     }
 
     @Test
-    void whatIsProvenIsSaidWhileOthersAreStillToCome() {
+    void verifiedPoolsAreReportedWhileOthersArePending() {
         n2.muted.add(NodeEffect.ChangeSwitch.class);
         moveTheMember();
         cluster.until(() -> !changes().isEmpty(), Duration.ofSeconds(3));
@@ -114,7 +114,7 @@ class ManyPoolsTest {
     }
 
     @Test
-    void aPoolWhoseFlowsDoNotHoldIsNotProvenByTheOthers() {
+    void poolWithWrongFlowsIsNotVerifiedWithTheOthers() {
         n2.ovs.flows.values().stream()
                 .filter(flow -> Cookie.pool(flow.cookie()) == ClusterFixture.WEB
                         && Cookie.isKind(flow.cookie(), Cookie.Kind.EGRESS))
@@ -150,7 +150,7 @@ class ManyPoolsTest {
     }
 
     @Test
-    void aSwitchLostWhileAPartIsReadIsReadWhole() {
+    void switchLostDuringAPartialDumpGetsAFullDump() {
         n2.muted.add(NodeEffect.ReadPools.class);
         moveTheMember();
         cluster.until(() -> !parts().isEmpty(), Duration.ofSeconds(3));

@@ -80,13 +80,13 @@ class MembershipChangesTest {
     }
 
     @Test
-    void theClustersNodesAreCommittedOnceAllHaveCome() {
+    void membershipIsCommittedOnceAllNodesHaveStarted() {
         assertEquals(
                 new ClusterNode(N2, IpAddress.parse("10.40.0.12"), VotingRole.VOTER, "first folder of n2"), member(N2));
     }
 
     @Test
-    void whoIsRemovedWithdrawsAndTheOthersHaveItsGateways() {
+    void removedNodeWithdrawsAndItsGatewaysMove() {
         cluster.log.operator(new Command.RemoveNode(N3));
         cluster.until(() -> !cluster.node(N3).report().announced(), SECOND.multipliedBy(2));
         cluster.until(
@@ -101,7 +101,7 @@ class MembershipChangesTest {
     }
 
     @Test
-    void aReplacedNodeVotesOnceItHasProvenAllTables() {
+    void replacedNodeVotesOnceItHasVerifiedAllTables() {
         cluster.node(N3).frozen = true;
         cluster.run(SECOND.multipliedBy(3));
         cluster.log.operator(new Command.SetNode(
@@ -154,7 +154,7 @@ class MembershipChangesTest {
     }
 
     @Test
-    void aNodeThatComesBackWithAnotherFolderIsNamedWithWhatToDo() {
+    void nodeWithAnotherDirectoryIsReportedWithTheRemedy() {
         cluster.disks.put(N3, "another folder");
         cluster.restartControllers(N3);
         cluster.run(SECOND.multipliedBy(2));
@@ -166,7 +166,7 @@ class MembershipChangesTest {
     }
 
     @Test
-    void aVoteIsNotTakenFromWhomTheOthersNeed() {
+    void requiredVoterIsNotDemoted() {
         assertEquals(Optional.empty(), objection(N2));
         cluster.node(N3).frozen = true;
         cluster.run(SECOND.multipliedBy(3));
@@ -183,7 +183,7 @@ class MembershipChangesTest {
     }
 
     @Test
-    void aNewcomerInheritsTheGatewaysOfWhoHasLeft() {
+    void newNodeInheritsTheGatewaysOfARemovedNode() {
         cluster.log.operator(new Command.RemoveNode(N3));
         cluster.run(SECOND);
         var n4 = new NodeId("n4");

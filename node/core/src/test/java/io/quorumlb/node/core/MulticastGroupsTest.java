@@ -63,7 +63,7 @@ class MulticastGroupsTest {
     }
 
     @Test
-    void whoTakesAGatewayOverIsInItsGroupAtOnceAndLeavesWhenItGoesHome() {
+    void failoverOwnerJoinsTheGatewaysGroupAndLeavesItOnFailback() {
         cluster.run(Duration.ofSeconds(15));
         cluster.forget();
         assertEquals("[ff02::1:ff00:251]", groups(N1));
@@ -95,7 +95,7 @@ class MulticastGroupsTest {
     }
 
     @Test
-    void anInterfaceThatWasMadeAnewJoinsAgainAndNothingIsAskedForWhileAllIsWell() {
+    void recreatedInterfaceRejoinsAndSteadyStateSendsNoRequest() {
         cluster.run(SECOND.multipliedBy(2));
         cluster.forget();
         cluster.run(SECOND.multipliedBy(5));

@@ -129,7 +129,7 @@ class PlanningScopeTest {
     }
 
     @Test
-    void aMemberThatAllSeeDownIsNewsAtOnce() {
+    void unanimouslyDownMemberIsPlannedAtOnce() {
         Member member = cluster.log.state().model().members().values().stream()
                 .filter(one -> one.key().equals(MemberKey.parse("10.20.0.2:10333")))
                 .findFirst()

@@ -42,7 +42,7 @@ class PoolAndNodeHealthTest {
     }
 
     @Test
-    void allAreThere() {
+    void healthyClusterCountsAllMembersAndNodes() {
         PoolHealth web = web();
         assertEquals(Optional.of(true), web.up());
         assertEquals(4, web.serving());
@@ -53,7 +53,7 @@ class PoolAndNodeHealthTest {
     }
 
     @Test
-    void aDrainedMemberIsUpAndNotWanted() {
+    void drainedMemberIsUpButNotDesired() {
         cluster.admin("be1", AdminState.DRAINED);
         settle();
         MemberHealth be1 = web().members().getFirst();
@@ -62,7 +62,7 @@ class PoolAndNodeHealthTest {
     }
 
     @Test
-    void aMemberThatIsDownIsWantedAndDoesNotServe() {
+    void downMemberIsDesiredButNotServing() {
         cluster.log.wallMillis = 5_000;
         cluster.answers(1, false);
         settle();
@@ -85,7 +85,7 @@ class PoolAndNodeHealthTest {
     }
 
     @Test
-    void aNodeWithoutASwitchSaysSo() {
+    void nodeWithoutASwitchIsReported() {
         cluster.node(ClusterFixture.N1).ovs.reachable = false;
         settle();
         NodeHealth n1 = nodes().getFirst();
@@ -94,7 +94,7 @@ class PoolAndNodeHealthTest {
     }
 
     @Test
-    void beforeAnythingIsConfiguredNobodyIsMissed() {
+    void emptyConfigurationReportsNothingMissing() {
         var fresh = SimCluster.started();
         fresh.log.elect(ClusterFixture.N1);
         fresh.run(Duration.ofSeconds(5));

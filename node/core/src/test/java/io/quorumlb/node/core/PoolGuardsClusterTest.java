@@ -75,7 +75,7 @@ class PoolGuardsClusterTest {
     }
 
     @Test
-    void twoBlindObserversOfThreeChangeNothingAndTheLeaderSaysWhatItHolds() {
+    void twoBlindObserversChangeNothingAndTheLeaderReportsTheHold() {
         long before = cluster.generation();
         blind(ClusterFixture.N1);
         blind(ClusterFixture.N2);
@@ -111,7 +111,7 @@ class PoolGuardsClusterTest {
     }
 
     @Test
-    void whatEverybodySeesDeadGoesAtFullSpeedEvenIfItIsAll() {
+    void unanimousFailureOfAllMembersAppliesAtOnce() {
         ALL.forEach(member -> cluster.answers(member, false));
         Duration took = cluster.until(() -> eligible().isEmpty(), Duration.ofSeconds(5));
         assertTrue(took.compareTo(Duration.ofMillis(3800)) <= 0, "fall x interval + one generation interval: " + took);
@@ -132,7 +132,7 @@ class PoolGuardsClusterTest {
     }
 
     @Test
-    void aMemberThatTwoOfThreeSeeDeadGoesAfterAMoment() {
+    void memberThatTwoOfThreeSeeDownLeavesAfterAShortDelay() {
         cluster.node(ClusterFixture.N1).answering.remove(ClusterFixture.BE1);
         cluster.node(ClusterFixture.N3).answering.remove(ClusterFixture.BE1);
         Duration took = cluster.until(() -> eligible().equals(List.of(2, 3, 4)), Duration.ofSeconds(6));
@@ -142,7 +142,7 @@ class PoolGuardsClusterTest {
     }
 
     @Test
-    void theGenerationSaysWhoHadSeenWhatSinceWhen() {
+    void generationRecordsObserversAndTheirTimes() {
         cluster.answers(ClusterFixture.BE1, false);
         cluster.until(() -> eligible().equals(List.of(2, 3, 4)), Duration.ofSeconds(5));
         List<Evidence> evidence = current().evidence();
@@ -160,7 +160,7 @@ class PoolGuardsClusterTest {
     }
 
     @Test
-    void aNewLeaderThatHasHeardAllAlongActsAtOnce() {
+    void newLeaderWithCurrentObservationsActsAtOnce() {
         cluster.answers(ClusterFixture.BE1, false);
         cluster.run(Duration.ofMillis(1500));
         elect(ClusterFixture.N2);
@@ -169,7 +169,7 @@ class PoolGuardsClusterTest {
     }
 
     @Test
-    void aNewLeaderThatHasHeardNothingSettlesButDrainsAtOnce() {
+    void newLeaderWithoutObservationsSettlesButDrainsAtOnce() {
         cluster.restartControllers(ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3);
         cluster.answers(ClusterFixture.BE1, false);
         cluster.until(() -> cluster.node(ClusterFixture.N1).state().log().caughtUp(), Duration.ofSeconds(1));
@@ -181,7 +181,7 @@ class PoolGuardsClusterTest {
     }
 
     @Test
-    void settlingEndsAfterThreeSecondsWhateverIsHeard() {
+    void settlingEndsAfterThreeSecondsAtMost() {
         cluster.restartControllers(ClusterFixture.N1);
         cluster.node(ClusterFixture.N1).muted.add(NodeEffect.Probe.class);
         cluster.cut.addAll(List.of("n1-n2", "n1-n3"));
@@ -210,7 +210,7 @@ class PoolGuardsClusterTest {
     }
 
     @Test
-    void aMemberThatComesAndGoesIsHeldDownAndComesBackOnceItIsQuiet() {
+    void flappingMemberIsSuppressedUntilItIsStable() {
         long before = cluster.generation();
         for (int round = 0; round < 15; round++) {
             cluster.answers(ClusterFixture.BE1, false);
@@ -233,7 +233,7 @@ class PoolGuardsClusterTest {
     }
 
     @Test
-    void anOperatorForgivesAFlappingMember() {
+    void operatorClearsAFlapPenalty() {
         for (int round = 0; round < 4; round++) {
             cluster.answers(ClusterFixture.BE1, false);
             cluster.run(Duration.ofSeconds(5));
@@ -249,7 +249,7 @@ class PoolGuardsClusterTest {
     }
 
     @Test
-    void aDrainedMemberMayBeRestartedAsOftenAsOneLikes() {
+    void restartsOfADrainedMemberAreNotFlapping() {
         cluster.admin("be1", AdminState.DRAINED);
         for (int round = 0; round < 10; round++) {
             cluster.answers(ClusterFixture.BE1, false);

@@ -67,7 +67,7 @@ class PoolUpgradesTest {
     }
 
     @Test
-    void itComesIntoUseOnceAllHaveBuiltIt() {
+    void upgradeActivatesOnceAllNodesHaveBuiltIt() {
         ask();
         long revision = cluster.log.state().revision();
         cluster.run(Duration.ofMillis(20));
@@ -81,7 +81,7 @@ class PoolUpgradesTest {
     }
 
     @Test
-    void aNodeThatBuildsAnotherTableKeepsItFromComingAndIsNamed() {
+    void nodeThatBuildsAnotherTableBlocksTheUpgradeAndIsNamed() {
         bend(ClusterFixture.N3);
         PoolGeneration before = current();
         ask();
@@ -102,7 +102,7 @@ class PoolUpgradesTest {
     }
 
     @Test
-    void aSilentNodeIsWaitedForAndTheNextLeaderGoesOn() {
+    void silentNodeIsAwaitedAndTheNextLeaderContinues() {
         cluster.log.cutOff.add(ClusterFixture.N3);
         cluster.cut.addAll(List.of("n1-n3", "n2-n3"));
         cluster.run(Duration.ofSeconds(1));
@@ -121,7 +121,7 @@ class PoolUpgradesTest {
     }
 
     @Test
-    void aMemberThatDiesMeanwhileIsOutAtOnceAndTheNodesBuildAnew() {
+    void memberFailureDuringAnUpgradeAppliesAtOnceAndNodesRebuild() {
         bend(ClusterFixture.N3);
         ask();
         cluster.run(Duration.ofSeconds(2));

@@ -121,7 +121,7 @@ class ProbeSchedulerTest {
     }
 
     @Test
-    void aNodeThatCannotAskHasNoWordOnTheMembersAndSaysSoOfItself() {
+    void nodeThatCannotProbeReportsItsOwnErrorAndNoMemberHealth() {
         serve();
         cluster.run(Duration.ofSeconds(3));
         cluster.forget();

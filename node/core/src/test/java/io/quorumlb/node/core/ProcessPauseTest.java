@@ -41,7 +41,7 @@ class ProcessPauseTest {
     }
 
     @Test
-    void whatWasProvenBeforeThePauseIsReadAndProvenAnew() {
+    void poolsAreVerifiedAgainAfterAPause() {
         n3.frozen = true;
         cluster.run(Duration.ofMillis(1200));
         n3.ovs.flows.clear();
@@ -60,7 +60,7 @@ class ProcessPauseTest {
     }
 
     @Test
-    void whatHappenedWhileAControllerWasAwayIsOneLineOfItsLog() {
+    void changesMissedDuringAPauseAreLoggedInOneLine() {
         cluster.answers(4, false);
         long before = n3.state().cluster().generationNumber(1);
         cluster.until(() -> n3.state().cluster().generationNumber(1) > before, Duration.ofSeconds(10));
@@ -74,7 +74,7 @@ class ProcessPauseTest {
     }
 
     @Test
-    void aProbeThatThePauseCutOffSaysNothingOfTheMember() {
+    void probeInterruptedByAPauseDoesNotCount() {
         n3.silent.add(ClusterFixture.BE1);
         cluster.until(() -> !n3.probesOf(ClusterFixture.BE1).isEmpty(), Duration.ofSeconds(2));
         n3.silent.clear();
@@ -115,7 +115,7 @@ class ProcessPauseTest {
     }
 
     @Test
-    void theAnswerToABarrierAskedBeforeThePauseDoesNotCount() {
+    void barrierRequestedBeforeThePauseDoesNotCount() {
         n3.muted.add(NodeEffect.ReadBarrier.class);
         freeze(n3, Duration.ofSeconds(2));
         cluster.run(TICK);
@@ -132,7 +132,7 @@ class ProcessPauseTest {
     }
 
     @Test
-    void aBarrierThatFailsIsAskedAgainAndOneWithoutAnswerIsGivenUp() {
+    void failedBarrierIsRetriedAndUnansweredOneTimesOut() {
         n3.muted.add(NodeEffect.ReadBarrier.class);
         freeze(n3, Duration.ofSeconds(2));
         cluster.run(TICK);

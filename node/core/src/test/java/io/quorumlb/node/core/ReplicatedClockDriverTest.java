@@ -108,7 +108,7 @@ class ReplicatedClockDriverTest {
     }
 
     @Test
-    void withoutAnythingToComeNothingIsWritten() {
+    void nothingIsWrittenWithoutPendingTimers() {
         operator(Command.setMemberAdmin("web", "be1", AdminState.ENABLED));
         cluster.forget();
         cluster.run(Duration.ofMinutes(3));
@@ -116,7 +116,7 @@ class ReplicatedClockDriverTest {
     }
 
     @Test
-    void whileSomethingIsToComeOneEntryAMinuteIsWritten() {
+    void pendingTimersCauseOneEntryPerMinute() {
         hold(Health.DOWN, Duration.ofHours(1));
         cluster.run(Duration.ofSeconds(1));
         cluster.forget();
@@ -132,7 +132,7 @@ class ReplicatedClockDriverTest {
     }
 
     @Test
-    void aDrainedMemberIsDeletedAndARampIsClimbed() {
+    void drainDeadlineAndRampAreExecuted() {
         operator(new Command.DrainMember("web", "be1", OptionalLong.of(5_000)));
         operator(Command.setMemberWeight("web", "be2", 4));
         operator(new Command.RampMember("web", "be2", 8_000, 3));

@@ -23,7 +23,7 @@ class RouteAnnouncementTest {
     private static final Duration TICK = Duration.ofMillis(20);
 
     @Test
-    void nothingIsSaidToTheAnnouncerBeforeTheFirstProof() {
+    void nothingIsAnnouncedBeforeTheFirstVerification() {
         SimCluster cluster = SimCluster.started();
         NodeDriver n1 = cluster.node(ClusterFixture.N1);
         n1.muted.add(NodeEffect.ChangeSwitch.class);
@@ -104,7 +104,7 @@ class RouteAnnouncementTest {
     }
 
     @Test
-    void withoutALeaderARestartedControllerKeepsWhatItFindsAndChangesNothing() {
+    void restartedControllerWithoutALeaderKeepsFlowsAndRoutes() {
         SimCluster cluster = SimCluster.converged();
         cluster.log.loseLeader();
         cluster.restartControllers(ClusterFixture.N1);
@@ -126,7 +126,7 @@ class RouteAnnouncementTest {
     }
 
     @Test
-    void electionsWithoutAWinnerDoNotPutOffThatItIsKept() {
+    void failedElectionsDoNotDelayKeepingTheRoutes() {
         SimCluster cluster = SimCluster.converged();
         cluster.log.loseLeader();
         cluster.restartControllers(ClusterFixture.N1);

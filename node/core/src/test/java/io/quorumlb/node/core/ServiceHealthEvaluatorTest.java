@@ -33,7 +33,7 @@ class ServiceHealthEvaluatorTest {
     }
 
     @Test
-    void allAreThere() {
+    void healthyServiceIsServing() {
         ServiceHealth web = web();
         assertEquals(State.SERVING, web.state());
         assertEquals(List.of(4, 4, 3), List.of(web.serving(), web.desired(), web.nodes()));
@@ -41,7 +41,7 @@ class ServiceHealthEvaluatorTest {
     }
 
     @Test
-    void whoIsDrainedIsNotMissed() {
+    void drainedMemberDoesNotDegradeTheService() {
         cluster.admin("be1", AdminState.DRAINED);
         settle();
         assertEquals(State.SERVING, web().state());
@@ -49,7 +49,7 @@ class ServiceHealthEvaluatorTest {
     }
 
     @Test
-    void aMemberThatIsDownIsNamedWithWhatWasFound() {
+    void downMemberIsReportedWithItsProbeResult() {
         cluster.answers(1, false);
         settle();
         ServiceHealth web = web();
@@ -61,7 +61,7 @@ class ServiceHealthEvaluatorTest {
     }
 
     @Test
-    void withoutAMemberItSaysWhatClientsGet() {
+    void emptyPoolReportsItsPolicy() {
         cluster.log.operator(new Command.SetWhenEmpty("web-http", new EmptyPolicy.Reject()));
         cluster.log.operator(Command.setPoolGuards(
                 "web",
@@ -79,7 +79,7 @@ class ServiceHealthEvaluatorTest {
     }
 
     @Test
-    void aNodeThatIsGoneIsMissed() {
+    void lostNodeDegradesTheService() {
         cluster.node(ClusterFixture.N3).frozen = true;
         settle();
         assertEquals(State.DEGRADED, web().state());
@@ -87,14 +87,14 @@ class ServiceHealthEvaluatorTest {
     }
 
     @Test
-    void withoutALeaderClientsAreServedOn() {
+    void serviceKeepsServingWithoutALeader() {
         cluster.log.loseLeader();
         settle();
         assertEquals(State.SERVING, web().state(), web().reasons()::toString);
     }
 
     @Test
-    void aPoolThatNeverHadAMemberIsNoTrouble() {
+    void poolThatNeverHadAMemberIsNoError() {
         var monitor = TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
         cluster.log.operator(new Command.CreatePool(TestObjects.pool(0, "later", HashAlgoVersion.V2, 256, monitor)));
         cluster.log.operator(new Command.CreateListener(
@@ -109,7 +109,7 @@ class ServiceHealthEvaluatorTest {
     }
 
     @Test
-    void whoServesAgainstAnOperatorsWordIsNamed() {
+    void memberThatServesDespiteADrainIsReported() {
         for (int member = 1; member <= 4; member++) {
             cluster.admin("be" + member, AdminState.DRAINED);
             settle();

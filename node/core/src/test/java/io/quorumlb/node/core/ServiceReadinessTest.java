@@ -105,7 +105,7 @@ class ServiceReadinessTest {
     }
 
     @Test
-    void aBlindObserverIsNoLongerNamedWhenNobodySeesAMember() {
+    void blindObserverIsNoLongerNamedWhenAllNodesSeeNoMember() {
         blind(n3, true);
         cluster.until(() -> !in(ClusterFixture.N3), Duration.ofSeconds(10));
         blind(n1, true);
@@ -127,7 +127,7 @@ class ServiceReadinessTest {
     }
 
     @Test
-    void aShortContradictionIsNone() {
+    void shortContradictionIsIgnored() {
         for (int i = 0; i < 5; i++) {
             blind(n3, true);
             cluster.run(Duration.ofMillis(1300));
@@ -139,7 +139,7 @@ class ServiceReadinessTest {
     }
 
     @Test
-    void theLastOneNeverLeavesAndSaysThatItWanted() {
+    void lastNodeStaysInServiceAndReportsItsReason() {
         n2.frozen = true;
         cluster.log.cutOff.add(ClusterFixture.N2);
         cluster.run(Duration.ofSeconds(3));
@@ -156,7 +156,7 @@ class ServiceReadinessTest {
     }
 
     @Test
-    void allThatWantToLeaveTogetherStay() {
+    void nodesStayInServiceIfAllWouldLeave() {
         // Each of the three loses another member: every verdict stays up, and every node is contradicted.
         n1.answering.remove(1);
         n2.answering.remove(2);
@@ -167,7 +167,7 @@ class ServiceReadinessTest {
     }
 
     @Test
-    void whenNobodyElseServesTheOneThatLeftComesBack() {
+    void nodeReturnsToServiceIfNoOtherServes() {
         blind(n3, true);
         cluster.until(() -> !in(ClusterFixture.N3), Duration.ofSeconds(10));
         n2.frozen = true;
@@ -208,7 +208,7 @@ class ServiceReadinessTest {
     }
 
     @Test
-    void withoutALeaderTheNodeIsFrozenAndGoesOn() {
+    void nodeWithoutALeaderIsFrozenAndKeepsForwarding() {
         cluster.log.loseLeader();
         cluster.run(Duration.ofSeconds(2));
         assertEquals(InstallState.CONVERGED, n2.web().state(), "an election takes less than that");

@@ -54,7 +54,7 @@ class StateFindingsTest {
     }
 
     @Test
-    void whatTheBridgeMustSpeakAndMustNotDoIsTold() {
+    void wrongBridgeProtocolsAndSettingsAreReported() {
         String[] both = {"n-handler-threads", "n-revalidator-threads"};
         read(database(
                 Optional.of(bridge("secure", List.of(), List.of("OpenFlow13", "OpenFlow14"), "true")),
@@ -90,12 +90,12 @@ class StateFindingsTest {
     }
 
     @Test
-    void aHealthyClusterHasNone() {
+    void healthyClusterHasNoFindings() {
         ClusterFixture.NODES.forEach(node -> assertEquals(List.of(), findings(node)));
     }
 
     @Test
-    void anAlteredFlowIsToldWithTheDifferenceForAnHour() {
+    void alteredFlowIsReportedWithItsDifferenceForAnHour() {
         var key = new FlowKey(
                 PipelineTable.SLOTS.id(),
                 100,
@@ -117,7 +117,7 @@ class StateFindingsTest {
     }
 
     @Test
-    void whoKeepsChangingFlowsIsTold() {
+    void repeatedFlowChangesAreReported() {
         var key = new FlowKey(
                 PipelineTable.SLOTS.id(),
                 100,
@@ -131,7 +131,7 @@ class StateFindingsTest {
     }
 
     @Test
-    void aForeignFlowIsToldWhileItIsThere() {
+    void foreignFlowIsReportedWhileItExists() {
         var key = new FlowKey(PipelineTable.SLOTS.id(), 7, Match.of().with(Field.REG0, 9));
         n2.ovs.flows.put(key, new Flow(key, 0xdeadbeefL, List.of()));
         cluster.run(Duration.ofSeconds(5));
@@ -144,7 +144,7 @@ class StateFindingsTest {
     }
 
     @Test
-    void aSwitchThatIsGoneIsTold() {
+    void lostSwitchIsReported() {
         n2.ovs.reachable = false;
         n2.deliver(new NodeEvent.SwitchLost("connection closed"));
         cluster.run(Duration.ofSeconds(2));
@@ -153,7 +153,7 @@ class StateFindingsTest {
     }
 
     @Test
-    void aPortThatIsGoneIsTold() {
+    void missingPortIsReported() {
         n2.ovs.ports.remove("x-p2");
         cluster.run(Duration.ofSeconds(5));
         assertEquals(
@@ -165,7 +165,7 @@ class StateFindingsTest {
     }
 
     @Test
-    void whatIsWrongInTheDatabaseIsToldByKind() {
+    void databaseProblemsAreReportedByKind() {
         String[] both = {"n-handler-threads", "n-revalidator-threads"};
         var good = bridge("secure", List.of(), List.of("OpenFlow15"), "true");
         read(database(Optional.of(good), new TreeMap<>(), both));
@@ -191,7 +191,7 @@ class StateFindingsTest {
     }
 
     @Test
-    void anAnnouncerInTroubleIsTold() {
+    void announcerErrorIsReported() {
         n2.muted.add(NodeEffect.Announce.class);
         n2.deliver(new NodeEvent.AnnouncementRead(false, "BIRD cannot be reached at bird.ctl"));
         cluster.run(Duration.ofMillis(100));
@@ -204,7 +204,7 @@ class StateFindingsTest {
     }
 
     @Test
-    void aBlindNodeIsToldByItselfAndByTheLeader() {
+    void blindNodeIsReportedByItselfAndTheLeader() {
         NodeDriver n3 = cluster.node(ClusterFixture.N3);
         n3.answering.clear();
         cluster.until(() -> codes(ClusterFixture.N3).contains(FindingCode.BLIND_NODE), Duration.ofSeconds(10));
@@ -216,7 +216,7 @@ class StateFindingsTest {
     }
 
     @Test
-    void aLeaderThatHearsNobodyIsTold() {
+    void leaderWithoutObservationsIsReported() {
         cluster.node(ClusterFixture.N1).muted.add(NodeEffect.TransferLeadership.class);
         cluster.cut.addAll(List.of("n1-n2", "n1-n3"));
         cluster.until(() -> codes(ClusterFixture.N1).contains(FindingCode.DEAF_LEADER), Duration.ofSeconds(10));

@@ -44,7 +44,7 @@ class SuspicionHandlerTest {
     }
 
     @Test
-    void theFirstFailureIsSaidAtOnceAndDoesNotChangeTheHealth() {
+    void firstFailureIsGossipedAtOnceWithoutChangingTheHealth() {
         n2.answering.remove(ClusterFixture.BE1);
         cluster.until(() -> own(n2).suspicion() == Suspicion.SUSPECT, Duration.ofSeconds(2));
         assertEquals(Health.UP, own(n2).health());
@@ -70,7 +70,7 @@ class SuspicionHandlerTest {
     }
 
     @Test
-    void whoHearsANewDoubtLooksAtOnceAndThenFast() {
+    void newSuspicionTriggersAnImmediateProbeAndThenFastOnes() {
         n3.muted.add(NodeEffect.Gossip.class);
         cluster.run(Duration.ofMillis(600));
         n2.forget();

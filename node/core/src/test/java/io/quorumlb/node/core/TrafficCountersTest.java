@@ -70,7 +70,7 @@ class TrafficCountersTest {
     }
 
     @Test
-    void listenersVipsAndMembersShowWhatTheirRowsCounted() {
+    void listenersVipsAndMembersShowTheirFlowCounters() {
         hit(RECEIVED, 12);
         hit(to(1), 5);
         hit(to(2), 7);
@@ -91,7 +91,7 @@ class TrafficCountersTest {
     }
 
     @Test
-    void ratesComeFromTheLastTwoReadings() {
+    void ratesComeFromTheLastTwoSamples() {
         cluster.run(READINGS);
         for (int second = 0; second < 100; second++) {
             hit(RECEIVED, 10);
@@ -119,7 +119,7 @@ class TrafficCountersTest {
     }
 
     @Test
-    void theNextLifeOfTheControllerBeginsWithWhatTheSwitchSays() {
+    void restartedControllerStartsFromTheSwitchCounters() {
         hit(RECEIVED, 12);
         cluster.run(READINGS);
         cluster.restartControllers(ClusterFixture.N2);
@@ -132,7 +132,7 @@ class TrafficCountersTest {
     }
 
     @Test
-    void whatWasCountedOutlivesTheSwitch() {
+    void totalsSurviveASwitchRestart() {
         hit(RECEIVED, 12);
         cluster.run(READINGS);
         n2.ovs.reachable = false;

@@ -37,7 +37,7 @@ class VipCheckTest {
         "10.10.0.13, node 'n3'",
         "10.10.0.1, the next hop of node 'n1'",
     })
-    void whatAMachineHasIsNoVip(String address, String holder) {
+    void addressInUseIsRejectedAsAVip(String address, String holder) {
         var cluster = SimCluster.converged();
         cluster.run(SECOND.multipliedBy(3));
         assertEquals(
@@ -47,7 +47,7 @@ class VipCheckTest {
     }
 
     @Test
-    void whatNobodyHasMayBecomeOne() {
+    void unusedAddressIsAcceptedAsAVip() {
         var cluster = SimCluster.converged();
         cluster.run(SECOND);
         assertEquals(Optional.empty(), objection(cluster.node(ClusterFixture.N1).state(), "10.10.0.99"));
@@ -77,7 +77,7 @@ class VipCheckTest {
 
     /** A site file that was applied once can be applied again, at any node. */
     @Test
-    void whatIsOneStaysOne() {
+    void existingVipStaysValid() {
         var cluster = SimCluster.converged();
         cluster.node(ClusterFixture.N1)
                 .neighbours("uplink", known -> known.put(ClusterFixture.VIP, MacAddress.parse("02:00:00:00:00:77")));

@@ -32,7 +32,7 @@ class AsPathPrependTest {
     private Path directory;
 
     @Test
-    void aNodeWithoutAControllerServesOnlyWhereNoOtherOneDoes() throws Exception {
+    void nodeWithoutAControllerServesOnlyAsALastResort() throws Exception {
         try (var router = router();
                 var n1 = node(11);
                 var n2 = node(12)) {

@@ -16,7 +16,7 @@ class CallerQuotaTest {
     }
 
     @Test
-    void thereIsAlwaysSomeLeftForAnAdministrator() {
+    void capacityIsReservedForAdministrators() {
         assertTrue(shares.tryAcquire(caller("v1", Role.VIEWER), 25));
         assertFalse(shares.tryAcquire(caller("v1", Role.VIEWER), 1));
         assertTrue(shares.tryAcquire(caller("v2", Role.VIEWER), 25));
@@ -30,7 +30,7 @@ class CallerQuotaTest {
     }
 
     @Test
-    void whereAllHaveOneNameAnAddressGetsAShare() {
+    void anonymousCallersGetAQuotaPerAddress() {
         assertTrue(shares.tryAcquire(new Caller("anyone", Role.ADMIN, "10.0.0.1:1000"), 50));
         assertFalse(shares.tryAcquire(new Caller("anyone", Role.ADMIN, "10.0.0.1:1001"), 1));
         assertTrue(shares.tryAcquire(new Caller("anyone", Role.ADMIN, "10.0.0.2:1000"), 50));

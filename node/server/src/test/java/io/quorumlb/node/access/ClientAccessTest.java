@@ -106,7 +106,7 @@ class ClientAccessTest {
     }
 
     @Test
-    void onlyAnAdminSetsAWebhookAndNobodyReadsItsSecrets() throws IOException {
+    void onlyAnAdminSetsAWebhookAndNoRoleReadsItsSecrets() throws IOException {
         site.node.raiseFeatureLevel(2);
         var settings = WebhookSettings.newBuilder()
                 .setUrl("http://me:hunter2@127.0.0.1:1/hunter2")

@@ -28,7 +28,7 @@ class RejectedCallsTest {
     }
 
     @Test
-    void theSameAgainIsOneRecordWithACount() {
+    void repeatedRejectionIsOneRecordWithACount() {
         refused.add(of("anna", "10.40.0.9:50001"));
         refused.add(of("ben", "10.40.0.9:50002"));
         refused.add(of("anna", "10.40.0.9:50003").toBuilder()
@@ -58,7 +58,7 @@ class RejectedCallsTest {
     }
 
     @Test
-    void aCallerPushesOutOnlyItsOwn() {
+    void callerEvictsOnlyItsOwnRecords() {
         refused.add(of("anna", "10.40.0.9:1"));
         for (int i = 0; i < 3 * RejectedCalls.COUNT_MAX; i++) {
             refused.add(
@@ -73,7 +73,7 @@ class RejectedCallsTest {
     }
 
     @Test
-    void nobodyFillsTheLog() {
+    void rejectionsCannotFloodTheLog() {
         Logger log = (Logger) LoggerFactory.getLogger(RejectedCalls.class);
         var lines = new ListAppender<ILoggingEvent>();
         lines.start();

@@ -33,7 +33,7 @@ class RequiredRoleTest {
 
     @ParameterizedTest
     @MethodSource("methods")
-    void everyCallSaysItsRole(MethodDescriptor method) {
+    void everyRpcDeclaresItsRole(MethodDescriptor method) {
         assertTrue(method.getOptions().hasExtension(AccessProto.requiredRole), method.getName());
         Role role = RequiredRole.of(method);
         assertEquals(READ.matcher(method.getName()).matches(), role == Role.VIEWER, method.getName() + " " + role);
@@ -42,7 +42,7 @@ class RequiredRoleTest {
     }
 
     @Test
-    void whatDeletesWhatServesClientsTakesAnAdministrator() {
+    void deletingServingObjectsRequiresAnAdministrator() {
         for (String name :
                 new String[] {"DeletePool", "DeleteListener", "DeleteSegment", "DeleteLoadBalancer", "SetSlotFunction"
                 }) {
@@ -52,7 +52,7 @@ class RequiredRoleTest {
     }
 
     @Test
-    void fieldsRaiseAndLowerIt() {
+    void fieldsRaiseAndLowerTheRequiredRole() {
         assertEquals(Role.OPERATOR, apply(ApplyRequest.newBuilder()));
         assertEquals(Role.ADMIN, apply(ApplyRequest.newBuilder().setPrune(true)));
         assertEquals(Role.VIEWER, apply(ApplyRequest.newBuilder().setDryRun(true)));

@@ -44,7 +44,7 @@ class TlsPortTest {
     }
 
     @Test
-    void plainTextRequestIsToldToUseTls() throws Exception {
+    void plainTextRequestGetsAHintToUseTls() throws Exception {
         HttpRequest plain = HttpRequest.newBuilder(
                         URI.create(site.call("ListSegments").toString().replace("https", "http")))
                 .POST(BodyPublishers.noBody())

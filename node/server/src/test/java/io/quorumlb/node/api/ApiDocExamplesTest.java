@@ -23,7 +23,7 @@ class ApiDocExamplesTest {
     private static final Pattern EXAMPLE = Pattern.compile("(?s)```sh\n(.*?)```\n```json\n(.*?)```");
 
     @Test
-    void everyExampleAnswersAsThePageSays() throws Exception {
+    void everyExampleRespondsAsDocumented() throws Exception {
         String page = Files.readString(Repository.path("docs/reference/api-http.md"));
         List<MatchResult> examples = EXAMPLE.matcher(page).results().toList();
         assertTrue(examples.size() >= 4, "examples: " + examples.size());

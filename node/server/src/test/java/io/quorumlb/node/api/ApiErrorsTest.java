@@ -49,7 +49,7 @@ class ApiErrorsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"x", "\u00e4", "\u20ac", "\ud83d\ude00"})
-    void aLongRefusalBreaksNoConnectionAndKeepsItsEnd(String letter) {
+    void longErrorKeepsTheConnectionAndItsOwnEnd(String letter) {
         var request =
                 GetPoolSlotsRequest.newBuilder().setPool(letter.repeat(20_000)).build();
         var refused = assertThrows(StatusRuntimeException.class, () -> api.getPoolSlots(request));
@@ -59,7 +59,7 @@ class ApiErrorsTest {
     }
 
     @Test
-    void aRequestThatIsWrongByItselfIsNotProposed() {
+    void invalidRequestIsNotProposed() {
         invalid("segment", () -> api.createSegment(CreateSegmentRequest.getDefaultInstance()));
         invalid("segment.prefix", () -> api.createSegment(changed(segment -> segment.setPrefix("10.20.0.1/24"))));
         invalid("segment", () -> api.createSegment(changed(segment -> segment.setName("P 2"))));
@@ -99,7 +99,7 @@ class ApiErrorsTest {
     }
 
     @Test
-    void whatDoesNotExistIsNamed() {
+    void missingObjectIsNamed() {
         StatusRuntimeException unknown = refused(
                 Code.NOT_FOUND,
                 () -> api.getPoolSlots(
@@ -120,7 +120,7 @@ class ApiErrorsTest {
     }
 
     @Test
-    void whatTheStateRefusesHasItsOwnStatus() throws InvalidProtocolBufferException {
+    void stateMachineRejectionHasItsOwnStatus() throws InvalidProtocolBufferException {
         var _ = api.createSegment(SampleRequests.SEGMENT);
         var _ = refused(Code.ALREADY_EXISTS, () -> api.createSegment(SampleRequests.SEGMENT));
         var _ = api.createPool(SampleRequests.POOL);
@@ -138,7 +138,7 @@ class ApiErrorsTest {
     }
 
     @Test
-    void whatSomeNodeCouldNotApplyIsRefusedWithItsName() throws InvalidProtocolBufferException {
+    void writeThatANodeCannotApplyIsRejectedWithTheNodesName() throws InvalidProtocolBufferException {
         node.log.answer(_ -> new ProposeOutcome.TooNew(2, 1));
         StatusRuntimeException tooNew = refused(Code.FAILED_PRECONDITION, () -> api.createPool(SampleRequests.POOL));
         assertEquals(

@@ -49,13 +49,13 @@ class ApiLintTest {
     }
 
     @Test
-    void theApiIsAsItShouldBe() throws Exception {
+    void currentApiPassesTheLinter() throws Exception {
         NodeJsProgram lint = lint();
         assertEquals(0, lint.status(), lint.output());
     }
 
     @Test
-    void anotherNumberOfAFieldIsABreakUntilItIsAccepted() throws Exception {
+    void changedFieldNumberFailsUntilItIsAccepted() throws Exception {
         change("string request_id = 1;", "string request_id = 19;");
         NodeJsProgram broken = lint();
         assertEquals(1, broken.status(), broken.output());
@@ -69,7 +69,7 @@ class ApiLintTest {
     }
 
     @Test
-    void aBreakOfWhatWasReleasedCannotBeAccepted() throws Exception {
+    void breakingAReleasedApiCannotBeAccepted() throws Exception {
         Path released = Files.createDirectories(copy.resolve("proto").resolve("released"));
         Files.copy(ROOT.resolve("proto/released/format-1.binpb"), released.resolve("format-1.binpb"));
         assertEquals(0, lint().status());
@@ -80,7 +80,7 @@ class ApiLintTest {
     }
 
     @Test
-    void whatIsAddedBreaksNobody() throws Exception {
+    void additionsAreCompatible() throws Exception {
         change("string request_id = 1;", "string request_id = 1;\n  string other_id = 19;");
         NodeJsProgram grown = lint();
         assertEquals(0, grown.status(), grown.output());
@@ -96,7 +96,7 @@ class ApiLintTest {
     }
 
     @Test
-    void wrongArgumentsAreSaid() throws Exception {
+    void invalidArgumentsAreReported() throws Exception {
         NodeJsProgram lint = lint("--accpt");
         assertEquals(64, lint.status(), lint.output());
         assertTrue(lint.output().contains("invalid argument '--accpt'"), lint::output);

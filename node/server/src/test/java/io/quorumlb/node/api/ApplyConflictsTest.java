@@ -37,7 +37,7 @@ class ApplyConflictsTest {
     }
 
     @Test
-    void anotherRevisionThanTheExpectedIsNamed() {
+    void unexpectedRevisionIsReported() {
         var _ = site.apply(SITE);
         ApplyRequest.Builder request = ApplyRequest.newBuilder()
                 .setSite(changed(wanted -> wanted.getMembersBuilder(0).setWeight(50)));
@@ -55,7 +55,7 @@ class ApplyConflictsTest {
 
     /** Two operators export, edit and apply: the second would undo what the first has done. */
     @Test
-    void aSiteThatWasMadeFromAnOlderRevisionChangesNothing() {
+    void manifestFromAnOlderRevisionChangesNothing() {
         var _ = site.apply(SITE);
         Site first = site.exported().toBuilder().setRevision(1).build();
         Site second = first.toBuilder().build();
@@ -88,7 +88,7 @@ class ApplyConflictsTest {
 
     /** What is done does not come again, whatever has been changed meanwhile. */
     @Test
-    void theSameCallAgainIsAnsweredAndNotDoneAgain() {
+    void retryReturnsTheFirstResult() {
         ApplyRequest request = ApplyRequest.newBuilder()
                 .setSite(SITE)
                 .setOptions(WriteOptions.newBuilder().setRequestId("site-1"))
@@ -110,7 +110,7 @@ class ApplyConflictsTest {
     }
 
     @Test
-    void aChangeInBetweenIsSeen() {
+    void concurrentChangeIsDetected() {
         var _ = site.apply(SITE);
         AtomicInteger proposals = new AtomicInteger();
         site.node.log.answer(command -> {
@@ -129,7 +129,7 @@ class ApplyConflictsTest {
 
     /** What this node has applied says that there is nothing to do; the log knows better. */
     @Test
-    void nothingToDoIsForTheLogToSay() {
+    void noOpIsConfirmedByTheRaftLog() {
         var _ = site.apply(SITE);
         AtomicInteger proposals = new AtomicInteger();
         site.node.log.answer(command -> {
@@ -142,7 +142,7 @@ class ApplyConflictsTest {
     }
 
     @Test
-    void aNodeThatDoesNotCatchUpSaysSo() {
+    void laggingNodeReportsThatItCannotCatchUp() {
         var _ = site.apply(SITE);
         site.node.log.answer(_ -> new ProposeOutcome.Committed(new Outcome.Rejected(
                 Outcome.Cause.CHANGED, "expected_revision", "the configuration is at revision 9")));
@@ -150,7 +150,7 @@ class ApplyConflictsTest {
     }
 
     @Test
-    void changesAgainAndAgainEndTheCall() {
+    void repeatedConflictsAbortTheCall() {
         var _ = site.apply(SITE);
         AtomicInteger weight = new AtomicInteger(200);
         site.node.log.answer(command -> {

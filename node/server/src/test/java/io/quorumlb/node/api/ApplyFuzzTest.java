@@ -100,7 +100,7 @@ class ApplyFuzzTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void bentSitesAreAppliedWholeOrNotAtAll(long seed) throws IOException {
+    void mutatedManifestsApplyAtomically(long seed) throws IOException {
         Random random = new Random(seed);
         List<Site> sites = examples().stream().map(ApplyFuzzTest::site).toList();
         int done = 0;

@@ -40,7 +40,7 @@ class ApplyTest {
     }
 
     @Test
-    void aTeamExportsAndPrunesOnlyWhatHasItsLabels() {
+    void selectorLimitsExportAndPrune() {
         site.apply(SITE);
         Member own = member("be3", "10.20.0.4:8080").toBuilder()
                 .putLabels("team", "a")
@@ -60,7 +60,7 @@ class ApplyTest {
     }
 
     @Test
-    void aSiteIsMadeByOneChangeAndComesBackByExport() {
+    void manifestAppliesAsOneRevisionAndCanBeExported() {
         ApplyResponse response = site.apply(SITE);
         assertEquals(1, response.getRevision());
         assertEquals(
@@ -80,7 +80,7 @@ class ApplyTest {
     }
 
     @Test
-    void whatChangesIsSaid() {
+    void changesAreListed() {
         var _ = site.apply(SITE);
         ApplyResponse response = site.apply(changed(wanted -> {
             wanted.getMembersBuilder(0).setWeight(50);
@@ -131,7 +131,7 @@ class ApplyTest {
     }
 
     @Test
-    void whatIsWrongIsNamedAndNothingChanges() {
+    void invalidManifestIsReportedAndChangesNothing() {
         var _ = site.apply(SITE);
         refused(
                 Code.INVALID_ARGUMENT,
@@ -165,7 +165,7 @@ class ApplyTest {
     }
 
     @Test
-    void whatASiteLeavesOpenStays() {
+    void omittedFieldsKeepTheirValues() {
         var _ = site.apply(SITE);
         var _ = site.api()
                 .drainMember(DrainMemberRequest.newBuilder()
@@ -194,7 +194,7 @@ class ApplyTest {
     }
 
     @Test
-    void aSiteThatTheLogCannotTakeIsRefused() {
+    void manifestTooLargeForTheRaftLogIsRejected() {
         String pool = "p".repeat(63);
         String name = "m".repeat(58);
         Site large = changed(wanted -> {

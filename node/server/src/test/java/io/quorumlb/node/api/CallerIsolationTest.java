@@ -136,14 +136,14 @@ class CallerIsolationTest {
     }
 
     @Test
-    void reflectionAnswersWhoIsKnown() throws Exception {
+    void reflectionRequiresAuthentication() throws Exception {
         assertEquals(
                 Code.UNAUTHENTICATED, reflected(node.channel(nobody().build())).getCode());
         assertEquals(Code.OK, reflected(node.channel(as("viewer").build())).getCode());
     }
 
     @Test
-    void waitsOfAViewerKeepNeitherItselfFromReadingNorAnAdministratorFromWaiting() throws Exception {
+    void viewersWaitsBlockNeitherItsReadsNorAnAdministratorsWaits() throws Exception {
         List<CompletableFuture<Status>> waits = new ArrayList<>();
         for (int connection = 0; connection < 8; connection++) {
             var stub = ControlServiceGrpc.newStub(node.channel(as("viewer").build()));
@@ -176,7 +176,7 @@ class CallerIsolationTest {
 
     /** Whatever waits or listens ends, and gives back what it held, though nothing happens that it would have to tell. */
     @Test
-    void callsThatLastEndWithTheToken() throws Exception {
+    void longCallsEndWhenTheTokenIsRevoked() throws Exception {
         var caller = node.api(nobody(), "look").withDeadlineAfter(60, TimeUnit.SECONDS);
         var watch = new End<WatchResponse>();
         var wait = new End<WaitForGenerationResponse>();

@@ -35,7 +35,7 @@ class ClientDocExamplesTest {
             Pattern.compile("(?s)example begins here.\n(.*?) *// The page's example ends here.");
 
     @Test
-    void eachOfThemDoesTheDeploy(@TempDir Path directory) throws Exception {
+    void everyExamplePerformsTheDeploy(@TempDir Path directory) throws Exception {
         NodeJsProgram.assumeInstalled();
         String page = Files.readString(PAGE);
         Path site = Files.writeString(directory.resolve("shop.json"), only(SITE, page));
@@ -81,7 +81,7 @@ class ClientDocExamplesTest {
     }
 
     @Test
-    void theExampleInJavaIsTheOneThatIsCompiled() throws IOException {
+    void documentedJavaExampleMatchesTheCompiledOne() throws IOException {
         String compiled = only(JAVA_HERE, Files.readString(JAVA_PROJECT));
         String page = only(JAVA, Files.readString(PAGE));
         assertEquals(page, compiled.stripTrailing().stripIndent() + "\n");

@@ -85,7 +85,7 @@ class ControlEndpointTest {
     }
 
     @Test
-    void theSlotFunctionIsChosenOnceTheSwitchHasProvenIt() {
+    void slotFunctionIsChosenOnceTheSwitchHasVerifiedIt() {
         assertEquals(
                 SlotFunction.SLOT_FUNCTION_MULTIPATH,
                 api.getClusterStatus(GetClusterStatusRequest.getDefaultInstance())
@@ -102,7 +102,7 @@ class ControlEndpointTest {
     }
 
     @Test
-    void whatWasWrittenIsListed() {
+    void createdObjectsAreListed() {
         assertEquals(
                 SampleRequests.SEGMENT.getSegment().toBuilder()
                         .setId(1)
@@ -135,7 +135,7 @@ class ControlEndpointTest {
     }
 
     @Test
-    void aProvenGenerationIsShownWithItsTable() {
+    void verifiedGenerationIsShownWithItsTable() {
         WaitForGenerationResponse verified = bothTakeTraffic();
         assertTrue(verified.getProven(), verified::toString);
         assertEquals(List.of("n1"), verified.getProvenByList());
@@ -231,7 +231,7 @@ class ControlEndpointTest {
     }
 
     @Test
-    void theClusterStatusSaysWhatEachNodeReports() {
+    void clusterStatusHasEachNodesReport() {
         bothTakeTraffic();
         GetClusterStatusResponse status = api.getClusterStatus(GetClusterStatusRequest.getDefaultInstance());
         assertEquals("site", status.getClusterId());
@@ -245,7 +245,7 @@ class ControlEndpointTest {
     }
 
     @Test
-    void oneNodeIsAskedForByItsName() {
+    void nodeIsFetchedByName() {
         bothTakeTraffic();
         for (String name : List.of("", "n1")) {
             var answer = api.getNodeStatus(
@@ -314,7 +314,7 @@ class ControlEndpointTest {
     }
 
     @Test
-    void compactingWithoutDeletedMembersSaysSo() {
+    void compactionWithoutDeletedMembersIsANoOp() {
         bothTakeTraffic();
         CompactPoolResponse dry = api.compactPool(
                 CompactPoolRequest.newBuilder().setPool("web").setDryRun(true).build());
@@ -326,7 +326,7 @@ class ControlEndpointTest {
     }
 
     @Test
-    void allIsDeletedFromTheEndOfTheChain() {
+    void objectsAreDeletedInReverseDependencyOrder() {
         var _ = api.deleteListener(
                 DeleteListenerRequest.newBuilder().setName("www").build());
         for (String member : List.of("be1", "be2")) {
@@ -343,7 +343,7 @@ class ControlEndpointTest {
     }
 
     @Test
-    void waitingEndsAtTheTimeoutWithWhatIsMissing() {
+    void waitTimeoutListsTheMissingNodes() {
         bothTakeTraffic();
         WaitForGenerationResponse later = api.waitForGeneration(
                 WAIT.toBuilder().setGeneration(1000).setTimeoutMillis(50).build());

@@ -37,7 +37,7 @@ class DryRunTest {
     }
 
     @Test
-    void aDryRunSaysWhatWouldFollowAndChangesNothing() throws InterruptedException {
+    void dryRunReportsItsEffectAndChangesNothing() throws InterruptedException {
         var _ = site.apply(SITE);
         site.awaitServing();
         Site more = changed(wanted -> wanted.addMembers(member("be3", "10.20.0.4:8080")));
@@ -78,7 +78,7 @@ class DryRunTest {
     }
 
     @Test
-    void aPoolThatGoesLosesItsSlots() throws InterruptedException {
+    void deletedPoolLosesItsSlots() throws InterruptedException {
         var _ = site.apply(SITE);
         site.awaitServing();
         PoolChange pool = site.api()
@@ -110,7 +110,7 @@ class DryRunTest {
     }
 
     @Test
-    void aDryRunForetellsOnlySoManyTables() {
+    void dryRunPredictsALimitedNumberOfTables() {
         Site.Builder large = Site.newBuilder();
         for (int i = 0; i < 257; i++) {
             large.addPools(SITE.getPools(0).toBuilder().setName("p" + i).setSlots(65_536));

@@ -50,7 +50,7 @@ class ForeignClientTest {
     }
 
     @Test
-    void itNamesTheStepThatFailsAndLeavesAloneWhatIsNotItsOwn() throws Exception {
+    void failedStepIsNamedAndForeignObjectsAreKept() throws Exception {
         var _ = node.api().createSegment(SampleRequests.SEGMENT);
         var _ = node.api().createPool(SampleRequests.POOL);
         NodeJsProgram client = NodeJsProgram.run("orchestrate.js", "--endpoint", endpoint, "--pool", "web");
@@ -60,7 +60,7 @@ class ForeignClientTest {
     }
 
     @Test
-    void itTakesBackWhatItMadeWhenAStepFails() throws Exception {
+    void failedStepRollsBackCreatedObjects() throws Exception {
         node.membersAnswer = false;
         NodeJsProgram client = NodeJsProgram.run("orchestrate.js", "--endpoint", endpoint, "--patience", "1");
         assertEquals(1, client.status(), client.output());
@@ -70,7 +70,7 @@ class ForeignClientTest {
     }
 
     @Test
-    void wrongArgumentsAreSaid() throws Exception {
+    void invalidArgumentsAreReported() throws Exception {
         NodeJsProgram noPort = NodeJsProgram.run("orchestrate.js", "--endpoint", "nowhere");
         assertEquals(64, noPort.status(), noPort.output());
         assertTrue(noPort.output().contains("endpoint is 'nowhere', must be HOST:PORT"), noPort.output());
@@ -87,7 +87,7 @@ class ForeignClientTest {
 
     /** That it runs and cleans up; how fast is another matter, so its status is not looked at. */
     @Test
-    void theLoadIsMeasuredAndTakenAway() throws Exception {
+    void loadTestMeasuresAndCleansUp() throws Exception {
         NodeJsProgram bench = NodeJsProgram.run(
                 "../benchmarks/api/bench.js",
                 "--endpoint",

@@ -58,7 +58,7 @@ class GenerationHistoryTest {
     }
 
     @Test
-    void theHistorySaysWhatAnOperatorDidAndWhen() {
+    void historyRecordsOperatorActionsAndTheirTimes() {
         long start = System.currentTimeMillis();
         site.awaitProven(api.holdMember(hold(HeldAs.HELD_AS_DOWN, 600_000)).getRevision());
         site.awaitProven(api.releaseMember(ReleaseMemberRequest.newBuilder()
@@ -144,7 +144,7 @@ class GenerationHistoryTest {
     }
 
     @Test
-    void aPoolGoesBackToHowItWasConfigured() {
+    void rollbackRestoresThePoolsConfiguration() {
         long good = site.explained().getGeneration();
         var _ = api.setMemberWeight(SetMemberWeightRequest.newBuilder()
                 .setPool("web")
@@ -209,7 +209,7 @@ class GenerationHistoryTest {
     }
 
     @Test
-    void whatAGuardHoldsIsProvenByNobodyAndNamedWithTheWayOn() {
+    void heldChangeIsNotVerifiedAndNamesTheNextStep() {
         var _ = api.setPoolGuards(SetPoolGuardsRequest.newBuilder()
                 .setPool("web")
                 .setGuards(PoolGuards.newBuilder().setMovedMaxPercent(1))

@@ -80,7 +80,7 @@ class JsonCallsTest {
     }
 
     @Test
-    void theSameAnswersAsOverGrpc() throws Exception {
+    void responsesMatchGrpc() throws Exception {
         assertEquals(
                 200,
                 call("CreateSegment", JsonFormat.printer().print(SampleRequests.SEGMENT))
@@ -97,7 +97,7 @@ class JsonCallsTest {
     }
 
     @Test
-    void refusalsNameFieldValueAndLimit() throws Exception {
+    void errorsNameFieldValueAndLimit() throws Exception {
         HttpResponse<String> response =
                 call("SetMemberWeight", "{\"pool\": \"web\", \"member\": \"be1\", \"weight\": 1001}");
         assertEquals(400, response.statusCode());

@@ -53,7 +53,7 @@ class ListChangesHandlerTest {
     }
 
     @Test
-    void withoutAnIndexItSaysWhereChangesBeginAndEnd() throws Exception {
+    void requestWithoutAnIndexReturnsTheRetainedRange() throws Exception {
         commit(Service.OUT);
         commit(Service.IN);
         ListChangesResponse ends = pages.respond(ListChangesRequest.getDefaultInstance());
@@ -63,7 +63,7 @@ class ListChangesHandlerTest {
     }
 
     @Test
-    void aPageHasWhatWatchTells() throws Exception {
+    void pageMatchesTheWatchEvents() throws Exception {
         try (var node = StandaloneNode.leading()) {
             long before = System.currentTimeMillis();
             var _ = node.commit(service(Service.OUT));
@@ -77,7 +77,7 @@ class ListChangesHandlerTest {
     }
 
     @Test
-    void aPageGoesOnAfterTheIndex() throws Exception {
+    void pageContinuesAfterTheIndex() throws Exception {
         commit(Service.OUT);
         commit(Service.IN);
         ListChangesResponse all = pages.respond(after(0));
@@ -108,7 +108,7 @@ class ListChangesHandlerTest {
     }
 
     @Test
-    void whoWaitsIsAnsweredByTheNextChange() throws Exception {
+    void longPollReturnsTheNextChange() throws Exception {
         commit(Service.OUT);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<ListChangesResponse> waiting = threads.submit(() ->
@@ -121,7 +121,7 @@ class ListChangesHandlerTest {
     }
 
     @Test
-    void whoIsAheadWaitsInVainAndKeepsItsIndex() throws Exception {
+    void clientAheadOfTheNodeTimesOutAndKeepsItsIndex() throws Exception {
         commit(Service.OUT);
         ListChangesResponse page =
                 pages.respond(after(7).toBuilder().setWaitMillis(1).build());
@@ -140,7 +140,7 @@ class ListChangesHandlerTest {
     }
 
     @Test
-    void whatIsNoLongerKeptIsSaid() throws Exception {
+    void expiredIndexIsReported() throws Exception {
         commit(Service.OUT);
         // A snapshot has come: nothing before it is known one by one.
         journal.advanced(100, cluster);

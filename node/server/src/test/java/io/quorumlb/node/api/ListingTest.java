@@ -113,7 +113,7 @@ class ListingTest {
     }
 
     @Test
-    void onlyThoseInTrouble() throws InterruptedException {
+    void problemFilterListsOnlyUnhealthyObjects() throws InterruptedException {
         var troubled = ListMembersRequest.newBuilder().setTroubled(true);
         assertTrue(node.watch.await(_ -> all(troubled).isEmpty(), Duration.ofSeconds(60)), "all are up at last");
         assertEquals(List.of(), names(page(troubled.clone().setPool("web").setName("be03"))), "it is there, and well");
@@ -124,7 +124,7 @@ class ListingTest {
     }
 
     @Test
-    void whatIsCreatedAndDeletedMeanwhileBreaksNothing() {
+    void concurrentWritesDoNotBreakPagination() {
         var request = ListMembersRequest.newBuilder().setPageSize(10);
         ListMembersResponse first = page(request);
         // The very member that the page ended with, one of it, and one to come.
@@ -152,7 +152,7 @@ class ListingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"x", "%%%", "MTAuMDAwMDAwMDA", "=", "ä", "MTA"})
-    void aTokenThatIsNoneIsRefused(String token) {
+    void invalidPageTokenIsRejected(String token) {
         refused(
                 Code.INVALID_ARGUMENT,
                 "next_page_token from the same list",
@@ -160,7 +160,7 @@ class ListingTest {
     }
 
     @Test
-    void aTokenIsForTheListItCameFrom() {
+    void pageTokenIsValidOnlyForItsList() {
         String token = page(ListMembersRequest.newBuilder().setPageSize(3)).getNextPageToken();
         for (var request : List.of(
                 ListMembersRequest.newBuilder().setPool("web"),
@@ -181,7 +181,7 @@ class ListingTest {
     }
 
     @Test
-    void oneObjectIsAskedForByItsName() {
+    void objectIsFetchedByName() {
         var be07 = page(ListMembersRequest.newBuilder().setPool("web").setName("be07"));
         assertEquals(List.of("be07"), names(be07));
         refused(

@@ -79,7 +79,7 @@ class MemberOperationsTest {
     }
 
     @Test
-    void whoIsHeldDownIsOutAndExplainedAndReleased() {
+    void heldDownMemberIsRemovedExplainedAndReleased() {
         long revision = api.holdMember(hold(HeldAs.HELD_AS_DOWN, 600_000)).getRevision();
         site.awaitProven(revision);
         ExplainMemberResponse answer = site.explained();

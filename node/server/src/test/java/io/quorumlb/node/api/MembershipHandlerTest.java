@@ -79,7 +79,7 @@ class MembershipHandlerTest {
     }
 
     @Test
-    void whoHasNotJoinedYetMayBeAddedAgain() throws InterruptedException {
+    void nodeThatHasNotJoinedCanBeAddedAgain() throws InterruptedException {
         add("n4", "192.0.2.14", io.quorumlb.proto.v1.VotingRole.VOTING_ROLE_UNSPECIFIED);
         add(" N4 ", "192.0.2.14", io.quorumlb.proto.v1.VotingRole.VOTING_ROLE_NON_VOTER);
         assertEquals(List.of("n1 192.0.2.11 VOTING_ROLE_VOTER", "n4 192.0.2.14 VOTING_ROLE_NON_VOTER"), listed());
@@ -131,7 +131,7 @@ class MembershipHandlerTest {
     }
 
     @Test
-    void aNodeIsFoundHoweverItIsTyped() {
+    void nodeNameIsNormalised() {
         add("n4", "192.0.2.14", io.quorumlb.proto.v1.VotingRole.VOTING_ROLE_JOINING);
         var status = node.api()
                 .getNodeStatus(GetNodeStatusRequest.newBuilder().setNode("N4").build())
@@ -157,7 +157,7 @@ class MembershipHandlerTest {
 
     /** A node that leads takes the answer with it when it is removed; then the next node is asked. */
     @Test
-    void whoAsksAgainUnderTheSameIdHearsThatItIsDone() {
+    void retryWithTheSameIdSucceeds() {
         var request = AddNodeRequest.newBuilder()
                 .setId("n4")
                 .setAddress("192.0.2.14")
@@ -187,7 +187,7 @@ class MembershipHandlerTest {
     }
 
     @Test
-    void onlyWhoVotesAndServesIsGivenTheLead() {
+    void leadershipGoesOnlyToAServingVoter() {
         add("n4", "192.0.2.14", io.quorumlb.proto.v1.VotingRole.VOTING_ROLE_NON_VOTER);
         assertEquals(
                 "node 'n4' is not a voter and cannot become leader: choose one of [n1]",

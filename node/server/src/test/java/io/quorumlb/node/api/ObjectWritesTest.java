@@ -71,7 +71,7 @@ class ObjectWritesTest {
     }
 
     @Test
-    void labelsAreSetOnTheObjectThatWasSeen() {
+    void labelsAreSetAtTheExpectedRevision() {
         long seen = member("be1").getRevision();
         var set = SetLabelsRequest.newBuilder()
                 .setKind(ObjectKind.OBJECT_KIND_MEMBER)
@@ -126,7 +126,7 @@ class ObjectWritesTest {
     }
 
     @Test
-    void aMemberThatExistsKeepsItsWeightUnlessTheSiteSaysOne() {
+    void existingMemberKeepsItsWeightUnlessTheManifestSetsOne() {
         var site =
                 io.quorumlb.proto.v1.Site.newBuilder().addMembers(wanted("be1").setWeight(30));
         node.api().apply(ApplyRequest.newBuilder().setSite(site).build());
@@ -141,7 +141,7 @@ class ObjectWritesTest {
     }
 
     @Test
-    void aMonitorIsSetAsAWholeOnThePoolThatWasSeen() {
+    void monitorIsReplacedAtTheExpectedRevision() {
         var tcp = HealthMonitor.newBuilder()
                 .setType(MonitorType.MONITOR_TYPE_TCP)
                 .setIntervalMillis(1_000)
@@ -252,7 +252,7 @@ class ObjectWritesTest {
     }
 
     @Test
-    void aSiteWithLoadBalancersComesBackAndKeepsTheirState() {
+    void manifestWithLoadBalancersRoundTripsAndKeepsTheirState() {
         var api = node.api();
         var site = io.quorumlb.proto.v1.Site.newBuilder()
                 .addLoadBalancers(LoadBalancer.newBuilder()

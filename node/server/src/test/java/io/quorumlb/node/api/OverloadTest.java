@@ -350,7 +350,7 @@ class OverloadTest {
     }
 
     @Test
-    void whoMustBeServedIsServedAndTheNodeLives() throws Exception {
+    void priorityCallersAreServedAndTheNodeSurvives() throws Exception {
         try (ExecutorService threads =
                 Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().factory())) {
             List<Future<?>> busy = new ArrayList<>();

@@ -50,7 +50,7 @@ class PeerFanOutTest {
     }
 
     @Test
-    void theOtherNodesAreAskedForTheirCountsAndTheSilentAreNamed() {
+    void countersAreCollectedAndSilentNodesAreNamed() {
         GetCountersResponse response = counters();
         long end = System.nanoTime() + Await.HANG.toNanos();
         while (!response.getNodes(1).getAnswered() && System.nanoTime() < end) {
@@ -72,7 +72,7 @@ class PeerFanOutTest {
     }
 
     @Test
-    void countsOfWhatDoesNotExistAreNotFound() {
+    void countersOfAMissingObjectAreNotFound() {
         for (GetCountersRequest request : List.of(
                 GetCountersRequest.newBuilder().setPool("nil").build(),
                 GetCountersRequest.newBuilder().setListener("nil").build())) {
@@ -85,7 +85,7 @@ class PeerFanOutTest {
     }
 
     @Test
-    void theOtherNodesAreAskedWhatTheyWouldDoAndTheSilentAreNamed() {
+    void tracesAreCollectedAndSilentNodesAreNamed() {
         TracePacketResponse response = traced();
         long end = System.nanoTime() + Await.HANG.toNanos();
         while (!response.getTraces(1).hasFound() && System.nanoTime() < end) {
@@ -101,7 +101,7 @@ class PeerFanOutTest {
     }
 
     @Test
-    void theOtherNodesAreAskedWhatTheyRefusedAndTheSilentAreNamed() {
+    void rejectedCallsAreCollectedAndSilentNodesAreNamed() {
         ListAuditRecordsResponse response = refusals();
         long end = System.nanoTime() + Await.HANG.toNanos();
         while (response.getRecordsCount() == 0 && System.nanoTime() < end) {
@@ -122,7 +122,7 @@ class PeerFanOutTest {
     }
 
     @Test
-    void everyNodeExaminesItselfAndWhoDoesNotAnswerIsNamed() {
+    void doctorFindingsAreCollectedAndSilentNodesAreNamed() {
         // Not connected yet at first.
         DiagnoseResponse response = diagnosed();
         long start = System.nanoTime();
@@ -165,7 +165,7 @@ class PeerFanOutTest {
 
     /** A follower has the members from the log as any node does. */
     @Test
-    void theOtherNodesAreAskedWhatTheyHaveFoundAndTheSilentAreNamed() throws InterruptedException {
+    void observationsAreCollectedAndSilentNodesAreNamed() throws InterruptedException {
         for (Command command : List.of(
                 Commands.of(SampleRequests.SEGMENT),
                 Commands.of(SampleRequests.POOL),

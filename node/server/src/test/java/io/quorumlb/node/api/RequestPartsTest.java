@@ -80,7 +80,7 @@ class RequestPartsTest {
     }
 
     @Test
-    void tooManyPartsAreNotEvenMade() throws IOException {
+    void tooManyPartsAreRejectedBeforeParsing() throws IOException {
         byte[] many = members(BoundedRequests.PARTS_MAX);
         assertTrue(many.length < 4 << 20);
         String message = refused(assertThrows(StatusRuntimeException.class, () -> apply(many)));
@@ -88,14 +88,14 @@ class RequestPartsTest {
     }
 
     @Test
-    void fewerAreReadAndJudged() throws IOException {
+    void partsWithinTheLimitAreParsedAndValidated() throws IOException {
         byte[] some = members(BoundedRequests.PARTS_MAX / 10);
         String message = refused(assertThrows(StatusRuntimeException.class, () -> apply(some)));
         assertTrue(message.contains("members"), message);
     }
 
     @Test
-    void whatIsNoMessageIsSaidToBeNone() {
+    void malformedMessageIsReported() {
         byte[] garbage = {0x0a, 0x7f, 1};
         String message = refused(assertThrows(StatusRuntimeException.class, () -> apply(garbage)));
         assertTrue(message.startsWith("cannot parse the Apply request: "), message);

@@ -91,7 +91,7 @@ class TraceHandlerTest {
     }
 
     @Test
-    void whatTheSwitchSaysIsComparedWithTheTable() {
+    void switchTraceIsComparedWithTheTable() {
         node.question = TraceHandlerTest::asPredicted;
         TracePacketResponse response = node.api().tracePacket(REQUEST);
         assertEquals("n1", response.getAnsweredBy());
@@ -107,7 +107,7 @@ class TraceHandlerTest {
     }
 
     @Test
-    void aSwitchThatSaysOtherwiseDisagrees() {
+    void differingSwitchTraceIsADisagreement() {
         node.question = (intent, tuple) -> found(PacketPath.predicted(intent, tuple), OptionalInt.of(99));
         TracePacketResponse response = node.api().tracePacket(REQUEST);
         assertEquals(1, response.getDisagreementsCount(), response::toString);
@@ -118,7 +118,7 @@ class TraceHandlerTest {
     }
 
     @Test
-    void aSwitchThatCannotBeAskedIsSaid() {
+    void unreachableSwitchIsReported() {
         node.question = (_, _) -> {
             throw new DatapathException(DatapathException.Outcome.UNREACHABLE, "no such socket");
         };
@@ -132,7 +132,7 @@ class TraceHandlerTest {
     }
 
     @Test
-    void whatNoListenerTakesHasNoWay() {
+    void packetWithoutAListenerHasNoPath() {
         node.question = TraceHandlerTest::asPredicted;
         TracePacketResponse response = node.api()
                 .tracePacket(TracePacketRequest.newBuilder()
@@ -147,7 +147,7 @@ class TraceHandlerTest {
     }
 
     @Test
-    void aSwitchIsAskedTwoThingsAtOnceAtMost() throws Exception {
+    void atMostTwoTracesRunAtOnce() throws Exception {
         CountDownLatch asked = new CountDownLatch(2);
         CountDownLatch answer = new CountDownLatch(1);
         node.question = (intent, tuple) -> {
@@ -188,7 +188,7 @@ class TraceHandlerTest {
                         + " has",
                 "6   | fd00:40::10 | 1     | 10.99.0.10 | 80 | source fd00:40::10 and destination 10.99.0.10 must have"
             })
-    void aPacketThatIsNoneIsRefused(
+    void invalidPacketIsRejected(
             int protocol, String source, int sourcePort, String destination, int destinationPort, String part) {
         TracedPacket packet = TracedPacket.newBuilder()
                 .setProtocol(protocol)
@@ -243,7 +243,7 @@ class TraceHandlerTest {
     }
 
     @Test
-    void anotherExitThanReckonedIsADifference() {
+    void unexpectedOutputPortIsADifference() {
         NodeTrace strayed =
                 trace("n2", 3, 5).setFound(trace("n2", 3, 7).getFound()).build();
         assertEquals(
@@ -255,7 +255,7 @@ class TraceHandlerTest {
     }
 
     @Test
-    void slotsOverAllEnabledMembersAreOthersThanThePoolsOwn() {
+    void failOpenSlotsDifferFromThePoolsOwn() {
         NodeTrace open = trace("n1", 3, 5)
                 .setFound(trace("n1", 3, 5).getFound().toBuilder().setFailOpen(true))
                 .build();
@@ -263,7 +263,7 @@ class TraceHandlerTest {
     }
 
     @Test
-    void whoWasNotAskedIsNotCompared() {
+    void unqueriedNodeIsNotCompared() {
         assertEquals(
                 List.of(),
                 TraceHandler.disagreements(List.of(

@@ -81,7 +81,7 @@ class UndoHandlerTest {
     }
 
     @Test
-    void aDeletedMemberComesBackAndGoesAgain() {
+    void memberDeletionIsUndoneAndRedone() {
         var before = site();
         long slip = api.deleteMember(DeleteMemberRequest.newBuilder()
                         .setPool("web")
@@ -104,7 +104,7 @@ class UndoHandlerTest {
     }
 
     @Test
-    void aWholeApplyIsTakenBackAsOneChange() {
+    void applyIsUndoneAsOneRevision() {
         var before = site();
         long slip = api.apply(ApplyRequest.newBuilder()
                         .setSite(io.quorumlb.proto.v1.Site.getDefaultInstance())
@@ -117,7 +117,7 @@ class UndoHandlerTest {
     }
 
     @Test
-    void whatWasChangedSinceIsNamedAndNothingIsWritten() {
+    void laterChangeIsReportedAndNothingIsWritten() {
         long slip = weight(1);
         long later = weight(2);
         String reason = "weight of member web/be1 has changed since, by revision " + later;
@@ -130,7 +130,7 @@ class UndoHandlerTest {
     }
 
     @Test
-    void whoHasTheAddressByNowIsNamed() {
+    void currentHolderOfTheAddressIsNamed() {
         long slip = api.deleteMember(DeleteMemberRequest.newBuilder()
                         .setPool("web")
                         .setMember("be1")
@@ -146,7 +146,7 @@ class UndoHandlerTest {
     }
 
     @Test
-    void theSameRequestAskedAgainIsDoneOnce() {
+    void retryIsAppliedOnce() {
         long slip = weight(1);
         var request = undo(slip)
                 .setOptions(WriteOptions.newBuilder().setRequestId("once"))
@@ -160,7 +160,7 @@ class UndoHandlerTest {
     }
 
     @Test
-    void eachRevisionSaysEachFieldBeforeAndAfter() {
+    void revisionListsOldAndNewValues() {
         long written = weight(50);
         Revision one = revision(written);
         assertEquals(RevisionCause.REVISION_CAUSE_WRITE, one.getCause());
@@ -192,7 +192,7 @@ class UndoHandlerTest {
     }
 
     @Test
-    void revisionsComeInPagesAndWhatIsNotKeptIsSaid() {
+    void revisionsArePagedAndExpiredOnesAreReported() {
         long last = weight(50);
         ListRevisionsResponse page = api.listRevisions(
                 ListRevisionsRequest.newBuilder().setPageSize(2).build());

@@ -110,7 +110,7 @@ class WatchHandlerTest {
     }
 
     @Test
-    void theFirstAnswerSaysWhereItStartsAndTheNextWhatChanges() {
+    void firstResponseHasTheStartIndexAndLaterOnesTheChanges() {
         service(StandaloneNode.N1, Command.Service.OUT, "before");
         Iterator<WatchResponse> answers = watch(WatchRequest.getDefaultInstance());
         WatchResponse first = answers.next();
@@ -121,7 +121,7 @@ class WatchHandlerTest {
     }
 
     @Test
-    void aBrokenFollowerGoesOnWithoutGapOrRepetition() {
+    void interruptedWatchResumesWithoutGapOrRepetition() {
         for (int i = 0; i < 10; i++) {
             service(StandaloneNode.N1, i % 2 == 0 ? Command.Service.OUT : Command.Service.IN, "test");
         }
@@ -132,7 +132,7 @@ class WatchHandlerTest {
     }
 
     @Test
-    void anObjectIsToldAsItIs() {
+    void eventHasTheCurrentObject() {
         Iterator<WatchResponse> answers = watch(after(0));
         answers.next();
         var _ = node.commit(new Command.CreatePool(POOL));
@@ -147,7 +147,7 @@ class WatchHandlerTest {
     }
 
     @Test
-    void whatIsNoLongerKeptIsSaid() {
+    void expiredIndexIsReported() {
         ClusterState state = ClusterState.empty();
         node.journal.advanced(500, state);
         Iterator<WatchResponse> answers = watch(after(3));
@@ -159,7 +159,7 @@ class WatchHandlerTest {
 
     /** One that takes nothing is cut off with the index to go on from; another hears everything meanwhile. */
     @Test
-    void aSlowFollowerIsCutOffAndNobodyElseNotices() throws Exception {
+    void slowWatcherIsDisconnectedWithoutAffectingOthers() throws Exception {
         var journal = new ChangeJournal();
         // Longer than a busy machine keeps the quick one from taking its answers.
         var watching = new WatchHandler(journal, Duration.ofSeconds(4));
@@ -230,7 +230,7 @@ class WatchHandlerTest {
     }
 
     @Test
-    void followingTellsNothingThatIsNotCommitted() {
+    void watchSendsOnlyCommittedChanges() {
         Iterator<WatchResponse> answers = watch(after(0));
         answers.next();
         var _ = node.commit(new Command.DeletePool("nowhere"));

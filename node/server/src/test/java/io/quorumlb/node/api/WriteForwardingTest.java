@@ -69,7 +69,7 @@ class WriteForwardingTest {
     }
 
     @Test
-    void theLeaderOfTheStateIsAskedIfTheLogNamesNone() throws InterruptedException {
+    void reportedLeaderIsUsedIfTheLogKnowsNone() throws InterruptedException {
         leaderLog.answer(_ -> DONE);
         node.log.answer(_ -> NOBODY);
         assertEquals(0, node.api().deletePool(REQUEST).getRevision());
@@ -77,7 +77,7 @@ class WriteForwardingTest {
     }
 
     @Test
-    void whatTheLeaderRefusesIsRefused() {
+    void leadersRejectionIsReturned() {
         leaderLog.answer(_ -> new ProposeOutcome.Committed(
                 new Outcome.Rejected(Outcome.Cause.NOT_FOUND, "pool", "pool 'web' does not exist")));
         StatusRuntimeException refused = failed(Code.NOT_FOUND);
@@ -87,7 +87,7 @@ class WriteForwardingTest {
     }
 
     @Test
-    void aLeaderThatHasNotSeenTheFeatureLevelYetRefusesInWordsThatEveryVersionKnows() {
+    void leaderBelowTheFeatureLevelRejectsInAFormatThatEveryVersionReads() {
         leaderLog.answer(_ -> new ProposeOutcome.TooNew(2, 1));
         StatusRuntimeException refused = failed(Code.FAILED_PRECONDITION);
         assertEquals(
@@ -96,7 +96,7 @@ class WriteForwardingTest {
     }
 
     @Test
-    void onlyWhatWasNotWrittenIsProposedAgain() {
+    void onlyUnwrittenProposalsAreRepeated() {
         AtomicInteger asked = new AtomicInteger();
         leaderLog.answer(_ -> asked.incrementAndGet() < 5 ? NOBODY : DONE);
         assertEquals(0, node.api().deletePool(REQUEST).getRevision());
@@ -104,7 +104,7 @@ class WriteForwardingTest {
     }
 
     @Test
-    void aWriteInDoubtIsAskedAgainAsTheSameWrite() {
+    void writeWithUnknownOutcomeIsRetriedWithTheSameId() {
         AtomicInteger asked = new AtomicInteger();
         leaderLog.answer(
                 _ -> asked.incrementAndGet() < 3 ? new ProposeOutcome.Unknown("leader lost its quorum") : DONE);
@@ -114,7 +114,7 @@ class WriteForwardingTest {
     }
 
     @Test
-    void aWriteThatStaysInDoubtIsSaidToBeWithTheIdToRepeatItBy() {
+    void unknownOutcomeIsReportedWithItsRequestId() {
         // The first attempt may have been written; that nobody leads afterwards does not undo it.
         AtomicInteger asked = new AtomicInteger();
         leaderLog.answer(
@@ -130,7 +130,7 @@ class WriteForwardingTest {
     }
 
     @Test
-    void anIdThatIsNoneIsRefusedBeforeAnybodyIsAsked() {
+    void invalidRequestIdIsRejectedBeforeForwarding() {
         DeletePoolRequest request = REQUEST.toBuilder()
                 .setOptions(WriteOptions.newBuilder().setRequestId("deploy 7"))
                 .build();
@@ -187,7 +187,7 @@ class WriteForwardingTest {
     }
 
     @Test
-    void withoutALeaderNothingIsWrittenAndTheCallerIsTold() {
+    void writeWithoutALeaderFailsAndCommitsNothing() {
         node.log.answer(_ -> NOBODY);
         leaderLog.answer(_ -> NOBODY);
         StatusRuntimeException none = failed(Code.UNAVAILABLE);
@@ -197,7 +197,7 @@ class WriteForwardingTest {
 
     /** The log does not reach this node, but another node took its write to the leader. */
     @Test
-    void aNodeThatLacksWhatWasWrittenThroughItSaysSoInPlaceOfAnOldAnswer() throws InterruptedException {
+    void nodeThatLacksItsOwnWriteFailsInsteadOfServingAStaleRead() throws InterruptedException {
         leaderLog.answer(_ -> new ProposeOutcome.Committed(new Outcome.Done(1, 1)));
         assertEquals(1, node.api().deletePool(REQUEST).getRevision());
         node.hear(new Leadership.Searching(1));

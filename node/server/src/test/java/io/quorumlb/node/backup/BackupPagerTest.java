@@ -53,7 +53,7 @@ class BackupPagerTest {
     }
 
     @Test
-    void togetherTheyAreTheStateOfTheMomentWhenTheFirstWasAskedFor() throws IOException {
+    void pagesFormTheSnapshotTakenAtTheFirstRequest() throws IOException {
         BackupResponse part = parts.first(node(STATE), BackupSecrets.BACKUP_SECRETS_INCLUDE, "");
         ByteString all = part.getPart();
         int count = 1;
@@ -73,7 +73,7 @@ class BackupPagerTest {
     }
 
     @Test
-    void whoStaysAwayForAMinuteBeginsAgain() {
+    void backupExpiresAfterAnIdleMinute() {
         String next = parts.first(node(STATE), BackupSecrets.BACKUP_SECRETS_INCLUDE, "")
                 .getNextPageToken();
         now += Duration.ofSeconds(61).toNanos();

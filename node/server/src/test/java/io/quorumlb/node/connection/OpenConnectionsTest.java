@@ -77,7 +77,7 @@ class OpenConnectionsTest {
     }
 
     @Test
-    void oneAddressGetsItsShareAndAgainWhatItGivesBack() throws IOException {
+    void addressIsLimitedToItsQuotaAndCanReuseIt() throws IOException {
         for (int i = 0; i < 4; i++) {
             assertEquals(true, served(connect(2)));
         }
@@ -91,7 +91,7 @@ class OpenConnectionsTest {
     }
 
     @Test
-    void whoHasFewConnectionsGetsInToAFullPort() throws IOException {
+    void addressWithFewConnectionsIsAdmittedToAFullPort() throws IOException {
         for (int i = 0; i < 6; i++) {
             assertEquals(true, served(connect(i < 4 ? 2 : 3)));
         }

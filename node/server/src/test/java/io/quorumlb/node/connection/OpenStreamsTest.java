@@ -72,7 +72,7 @@ class OpenStreamsTest {
     }
 
     @Test
-    void whoHasMostLosesIt() throws Exception {
+    void connectionThatBuffersTheMostIsClosed() throws Exception {
         RawCalls modest = client(3);
         modest.call("/grpc.health.v1.Health/Check");
         modest.begin(2 * MIB, MIB);
@@ -90,7 +90,7 @@ class OpenStreamsTest {
     }
 
     @Test
-    void streamsWithoutRequestsCountAsWell() throws Exception {
+    void streamsWithoutRequestsAreCounted() throws Exception {
         var client = client(2);
         int begun = 0;
         while (!client.ended(0) && begun < 5000) {

@@ -43,13 +43,13 @@ class ClockStepDetectorTest {
     }
 
     @Test
-    void aProcessThatStoodStillHasSeenNoStep() {
+    void processPauseIsNoClockStep() {
         ClockStepDetector track = ClockStepDetector.START.after(look(0, 0)).after(look(60_000, 60_000));
         assertEquals(Optional.empty(), track.step());
     }
 
     @Test
-    void aWatchSeesAStepWhenItIsAsked() {
+    void detectorChecksTheClockOnRequest() {
         var wall = new AtomicReference<>(START);
         var nanos = new AtomicLong();
         try (var watch = ClockMonitor.start(wall::get, nanos::get)) {

@@ -140,12 +140,12 @@ class DiagnosisTest {
     }
 
     @Test
-    void equalNodesHaveNothing() {
+    void equalNodesHaveNoFindings() {
         assertEquals(List.of(), found());
     }
 
     @Test
-    void whatAllNodesFindOfTheServiceIsSaidOnceAndOfTheCluster() {
+    void serviceFindingOfAllNodesIsReportedOnceForTheCluster() {
         String sentence = "web-http is down: pool web has no healthy members (0 of 4 eligible)";
         List.of(N1, N2, N3)
                 .forEach(node -> local.put(node, List.of(new DoctorFinding("", FindingCode.POOL_EMPTY, sentence))));
@@ -158,7 +158,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void servicesAreJudgedAsTheStatusShowsThem() {
+    void serviceFindingsMatchTheStatus() {
         service("web", State.SERVING, 4);
         service("api", State.DEGRADED, 3, "be1: 404 from /health, seen by 3 of 3 nodes");
         service("mail", State.DEGRADED, 3, "be1: 404 from /health, seen by 3 of 3 nodes");
@@ -173,7 +173,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void versionsThatDifferAreNamedWithWhoHasWhat() {
+    void differingVersionsAreListedWithTheirNodes() {
         programs.put(N2, "1.1");
         switches.put(N3, "3.5.0");
         tables.put(N3, new Digest("cd".repeat(32)));
@@ -188,7 +188,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void whoKnowsLessOfTheLogIsNamed() {
+    void nodeWithALowerFeatureLevelIsNamed() {
         levels.put(N3, 0);
         assertEquals(
                 List.of(
@@ -205,7 +205,7 @@ class DiagnosisTest {
             SPEAK | REQUIRE | SPEAK | speak on n1 and n3, require on n2; next: set peers.tls to require on n1 and n3
             REQUIRE | ACCEPT | SPEAK | accept on n2, speak on n3, require on n1; nodes more than one step apart cannot communicate; next: set peers.tls to speak on n2
             """)
-    void aClusterThatChangesOverIsToldTheNextStep(PeerTls n1, PeerTls n2, PeerTls n3, @Nullable String text) {
+    void clusterInTransitionGetsTheNextStep(PeerTls n1, PeerTls n2, PeerTls n3, @Nullable String text) {
         tls.put(N1, n1);
         tls.put(N2, n2);
         tls.put(N3, n3);
@@ -217,7 +217,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void whatIsNotKnownDoesNotDiffer() {
+    void unknownValuesAreNoDifference() {
         programs.put(N2, "");
         switches.put(N3, "");
         assertEquals(List.of(), found());
@@ -238,7 +238,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void aLeaderThatHearsNoMajorityIsDeafWhoeverSaysSo() {
+    void leaderWithoutObservationsOfAMajorityIsReported() {
         leaderHears = heard(Duration.ofSeconds(6), Duration.ofSeconds(5));
         assertEquals(List.of(), found());
         leaderHears = heard(Duration.ofSeconds(6), Duration.ofMillis(5001));
@@ -259,14 +259,14 @@ class DiagnosisTest {
     }
 
     @Test
-    void aBlindNodeIsNamedOnceAlthoughTheLeaderSaysItToo() {
+    void blindNodeIsListedOnceAlthoughTheLeaderAlsoReportsIt() {
         local.put(N1, List.of(new DoctorFinding("n3", FindingCode.BLIND_NODE, "n3 sees nobody")));
         local.put(N3, List.of(new DoctorFinding("n3", FindingCode.BLIND_NODE, "I see nobody")));
         assertEquals(List.of("n3 blind-node: n3 sees nobody"), found());
     }
 
     @Test
-    void theWorstComesFirstByNodeAndWithinIt() {
+    void findingsAreSortedBySeverityAndNode() {
         programs.put(N3, "2");
         local.put(N1, List.of(new DoctorFinding("n1", FindingCode.FOREIGN_FLOWS, "a")));
         local.put(
@@ -292,7 +292,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void whoDidNotAnswerIsNamedWithTheReason() {
+    void unresponsiveNodeIsListedWithTheReason() {
         var answer = new Diagnosis.NodeResponse(
                 N2, Examination.newBuilder().setReason("no answer in time").build(), NOW, NOW);
         assertEquals(

@@ -79,7 +79,7 @@ class HostChecksTest {
     }
 
     @Test
-    void aHealthyNodeHasNothing() {
+    void healthyNodeHasNoFindings() {
         assertEquals(List.of(), found());
     }
 
@@ -156,7 +156,7 @@ class HostChecksTest {
     }
 
     @Test
-    void aBridgeThatIsMadeOtherwiseIsNamed() {
+    void misconfiguredBridgeIsReported() {
         differences = new HostReading.Known<>(List.of("datapath is system, configured is netdev"));
         assertEquals(List.of("n1 dataplane-differs: datapath is system, configured is netdev"), found());
     }
@@ -175,7 +175,7 @@ class HostChecksTest {
     }
 
     @Test
-    void aSecretThatEverybodyMayReadIsNamed() {
+    void worldReadableSecretIsReported() {
         secrets.add(Path.of("/etc/quorumlb/access/node.key"));
         assertEquals(
                 List.of("n1 secrets-readable: /etc/quorumlb/access/node.key contains secrets and is world-readable"),
@@ -183,7 +183,7 @@ class HostChecksTest {
     }
 
     @Test
-    void theCertificateThatNodesSeeIsNamedAsWell() {
+    void expiringPeerCertificateIsReported() {
         certificates = CertificateReport.NONE.withPeers(NOW.plus(Duration.ofDays(3)), PeerTls.REQUIRE);
         assertEquals(
                 List.of("n1 certificate-ends: the peer certificate expires at 2030-01-05T03:04:05Z, in 3 days"),
@@ -201,7 +201,7 @@ class HostChecksTest {
     }
 
     @Test
-    void strangersOfTheLastHourAreNamedTheLatestFirst() {
+    void rejectedPeersOfTheLastHourAreListedNewestFirst() {
         strangers = List.of(
                 stranger("10.0.0.7:1", Duration.ofMinutes(61)),
                 stranger("10.0.0.8:1", Duration.ofMinutes(59)),
@@ -227,7 +227,7 @@ class HostChecksTest {
     }
 
     @Test
-    void whatCannotBeReadIsSaidToBeUnknown() {
+    void unreadableSettingIsReportedAsUnknown() {
         offloads.put("uplink", new HostReading.Unknown<>("no such interface"));
         forwarding.put("net.ipv4.ip_forward", new HostReading.Unknown<>("denied"));
         space = new HostReading.Unknown<>("gone");

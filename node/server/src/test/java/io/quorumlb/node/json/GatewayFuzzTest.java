@@ -150,7 +150,7 @@ class GatewayFuzzTest extends FuzzTarget {
     }
 
     @Test
-    void whatGrowsMostWhenItIsReadIsBounded() throws Exception {
+    void worstCaseExpansionIsBounded() throws Exception {
         int long64k = 64 << 10;
         for (String body : List.of(
                 "[" + "0,".repeat(long64k / 2) + "0]",

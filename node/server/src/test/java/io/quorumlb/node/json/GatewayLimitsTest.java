@@ -74,7 +74,7 @@ class GatewayLimitsTest {
     }
 
     @Test
-    void whoAsksFirstIsToldToGoOn() throws IOException {
+    void expectHeaderGets100Continue() throws IOException {
         try (Socket socket = gateway.connect()) {
             write(socket, HEAD + JSON + "Expect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n");
             assertTrue(readUntil(socket.getInputStream(), "\r\n\r\n").startsWith("HTTP/1.1 100"));
@@ -153,7 +153,7 @@ class GatewayLimitsTest {
     }
 
     @Test
-    void whoSendsSlowlyIsCutOff() throws IOException {
+    void slowSenderIsDisconnected() throws IOException {
         for (String part : List.of("POST ", HEAD, HEAD + JSON + "Content-Length: 100\r\n\r\n{")) {
             try (Socket socket = gateway.connect()) {
                 write(socket, part);

@@ -39,7 +39,7 @@ class HostNamesTest {
         "n1.site:7403, ''",
         "n1.site:7403, http://n1.site:7403",
     })
-    void whoCallsTheNodeByItsNameIsAnswered(String host, String origin) throws IOException {
+    void configuredHostNameIsAccepted(String host, String origin) throws IOException {
         String answer = call(host, origin);
         assertTrue(answer.startsWith("HTTP/1.1 200"), answer);
     }
@@ -54,13 +54,13 @@ class HostNamesTest {
         "127.0.0.1:7403, null",
         "localhost:7403, http://localhost:3000",
     })
-    void aPageOfSomebodyElseIsRefused(String host, String origin) throws IOException {
+    void foreignHostNameIsRejected(String host, String origin) throws IOException {
         String answer = call(host, origin);
         assertTrue(answer.startsWith("HTTP/1.1 403"), answer);
     }
 
     @Test
-    void theRefusalSaysWhatToDo() throws IOException {
+    void rejectionNamesTheRemedy() throws IOException {
         String answer = call("lb.example", "");
         assertEquals(true, answer.contains("add the name to hostNames"), answer);
     }

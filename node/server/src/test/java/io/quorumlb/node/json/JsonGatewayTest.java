@@ -153,7 +153,7 @@ class JsonGatewayTest {
     }
 
     @Test
-    void unknownPathsNameWhatThereIs() throws Exception {
+    void unknownPathListsTheValidOnes() throws Exception {
         for (String path :
                 List.of("/", "/x", GatewayFixture.SERVICE, GatewayFixture.SERVICE + "Nil", "/quorumlb.v1.Peer/Say")) {
             HttpResponse<String> response = gateway.send(gateway.to(path).POST(BodyPublishers.ofString("{}")));
@@ -180,7 +180,7 @@ class JsonGatewayTest {
     }
 
     @Test
-    void aBodyThatSaysNotWhatItIsIsRefused() throws Exception {
+    void bodyWithoutAValidContentTypeIsRejected() throws Exception {
         HttpResponse<String> response = gateway.send(gateway.to(GatewayFixture.SERVICE + "CreateSegment")
                 .header("Content-Type", "text/plain")
                 .POST(BodyPublishers.ofString("{\"segment\": {}}")));
@@ -209,7 +209,7 @@ class JsonGatewayTest {
                 "{\"segment\": {\"name\": NaN}}|the body is not JSON, line 1",
                 "nul|the body is not JSON, line 1",
             })
-    void whatIsWrongWithABodyIsSaid(String body, String part) throws Exception {
+    void invalidBodyIsExplained(String body, String part) throws Exception {
         HttpResponse<String> response = gateway.post("CreateSegment", body);
         assertEquals(400, response.statusCode(), response.body());
         assertTrue(response.body().contains(part), response.body());
@@ -220,7 +220,7 @@ class JsonGatewayTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "5", "5x", "0S", "-1S", "1.5S", "123456789S", "soon"})
-    void aTimeoutThatIsNoneIsRefused(String timeout) throws Exception {
+    void invalidTimeoutIsRejected(String timeout) throws Exception {
         HttpResponse<String> response = gateway.send(gateway.to(GatewayFixture.SERVICE + "ListPools")
                 .header("Grpc-Timeout", timeout)
                 .POST(BodyPublishers.noBody()));
@@ -239,7 +239,7 @@ class JsonGatewayTest {
     }
 
     @Test
-    void whatHasTimedOutIsCancelled() throws Exception {
+    void timedOutCallIsCancelled() throws Exception {
         var _ = gateway.send(gateway.to(GatewayFixture.SERVICE + "ListSegments")
                 .header("Grpc-Timeout", "50m")
                 .POST(BodyPublishers.noBody()));
@@ -247,7 +247,7 @@ class JsonGatewayTest {
     }
 
     @Test
-    void aDefectIsSaidWithoutItsTrace() throws Exception {
+    void internalErrorIsReportedWithoutAStackTrace() throws Exception {
         gateway.pools.set(() -> {
             throw new IllegalStateException("secret");
         });

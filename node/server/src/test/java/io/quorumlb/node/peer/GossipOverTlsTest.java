@@ -85,7 +85,7 @@ class GossipOverTlsTest {
         "REQUIRE, SPEAK",
         "REQUIRE, REQUIRE"
     })
-    void nodesThatAreAtMostOneStepApartHearEachOther(PeerTls first, PeerTls second) throws Exception {
+    void nodesAtMostOneMigrationStepApartExchangeGossip(PeerTls first, PeerTls second) throws Exception {
         try (PeerAccess n1 = access(N1, first, refusedByN1);
                 PeerAccess n2 = access(N2, second, refusedByN2);
                 LoopbackPeer peer = LoopbackPeer.n2(n2.serverCredentials());
@@ -110,7 +110,7 @@ class GossipOverTlsTest {
     }
 
     @Test
-    void anotherNodeAtTheAddressOfOneIsNotTakenForIt() throws Exception {
+    void otherNodeAtAPeersAddressIsRejected() throws Exception {
         try (PeerAccess n1 = access(N1, PeerTls.REQUIRE, refusedByN1);
                 PeerAccess n3 = access(N3, PeerTls.REQUIRE, refusedByN2);
                 LoopbackPeer peer = LoopbackPeer.n2(n3.serverCredentials());
@@ -124,7 +124,7 @@ class GossipOverTlsTest {
     }
 
     @Test
-    void whoSaysItIsAnotherNodeThanItsCertificateIsRefused() throws Exception {
+    void nodeIdThatDiffersFromTheCertificateIsRejected() throws Exception {
         try (PeerAccess n3 = access(N3, PeerTls.REQUIRE, refusedByN1);
                 PeerAccess n2 = access(N2, PeerTls.REQUIRE, refusedByN2);
                 LoopbackPeer peer = LoopbackPeer.n2(n2.serverCredentials());
@@ -141,7 +141,7 @@ class GossipOverTlsTest {
     }
 
     @Test
-    void aConnectionEndsWhenItsAuthorityIsTrustedNoMore(@TempDir Path own) throws Exception {
+    void connectionEndsWhenItsCaIsNoLongerTrusted(@TempDir Path own) throws Exception {
         Path certificate = Files.copy(ca.certificate("n1"), own.resolve("node.crt"));
         Path key = Files.copy(ca.key("n1"), own.resolve("node.key"));
         Path trusted = Files.copy(ca.certificate("ca"), own.resolve("trusted.crt"));

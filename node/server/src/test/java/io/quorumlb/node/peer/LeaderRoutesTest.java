@@ -81,14 +81,14 @@ class LeaderRoutesTest {
     }
 
     @Test
-    void aLeaderThatAnswersIsTheOnlyOneAsked() throws InterruptedException {
+    void respondingLeaderIsTheOnlyNodeCalled() throws InterruptedException {
         assertEquals(DONE, propose(LIMIT));
         assertEquals(List.of(), third.log.proposed());
     }
 
     /** Whoever is overloaded would get every write several times. */
     @Test
-    void aLeaderThatIsOnlySlowIsNotAskedInOtherWays() throws InterruptedException {
+    void slowLeaderIsNotCalledThroughOtherNodes() throws InterruptedException {
         leader.log.fallSilent();
         assertInstanceOf(ProposeOutcome.Unknown.class, propose(Duration.ofSeconds(2)));
         assertEquals(1, leader.log.proposed().size());
@@ -97,7 +97,7 @@ class LeaderRoutesTest {
 
     /** The link is not given up within the test: nothing but the silence tells. */
     @Test
-    void overACutLinkTheThirdNodeIsAsked() throws InterruptedException {
+    void thirdNodeRelaysAroundACutLink() throws InterruptedException {
         direct.shut();
         assertEquals(DONE, propose(LIMIT));
         assertEquals(List.of(new RequestId("deploy-7")), requests(leader));
@@ -119,7 +119,7 @@ class LeaderRoutesTest {
     }
 
     @Test
-    void whoKnowsNoLeaderAsksThoseWhoMay() throws InterruptedException {
+    void nodeWithoutALeaderQueriesItsPeers() throws InterruptedException {
         known = new Leadership.Searching(1);
         own.answer(_ -> NOBODY);
         direct.shut();
@@ -134,7 +134,7 @@ class LeaderRoutesTest {
     }
 
     @Test
-    void aNodeOfBeforeSaysThatItDoesNotLead() throws InterruptedException {
+    void outcomeStaysUnknownIfAnOlderNodeCannotRelay() throws InterruptedException {
         direct.shut();
         third.leader = UnreachableLeader.forOthers();
         assertInstanceOf(ProposeOutcome.Unknown.class, propose(Duration.ofSeconds(3)), "the leader may have heard it");
@@ -142,7 +142,7 @@ class LeaderRoutesTest {
     }
 
     @Test
-    void nobodyPassesAWriteBackToWhoAsks() throws InterruptedException {
+    void writeIsNeverRelayedBackToItsSender() throws InterruptedException {
         known = new Leadership.Searching(1);
         own.answer(_ -> NOBODY);
         leader.log.answer(_ -> new ProposeOutcome.NotLeader(Optional.of(N1)));
@@ -156,7 +156,7 @@ class LeaderRoutesTest {
     }
 
     @Test
-    void whatIsPassedOnGoesNoFurther() throws InterruptedException {
+    void relayedWriteIsNotRelayedAgain() throws InterruptedException {
         known = new Leadership.Searching(1);
         own.answer(_ -> NOBODY);
         leader.log.answer(_ -> new ProposeOutcome.NotLeader(Optional.of(N3)));
@@ -166,7 +166,7 @@ class LeaderRoutesTest {
     }
 
     @Test
-    void aLeadershipIsGivenAwayOverWhicheverWayThereIs() throws InterruptedException {
+    void leadershipTransferUsesAnyAvailableRoute() throws InterruptedException {
         leader.log.lead();
         assertEquals("", routes.transferLeadership(N2, Optional.of(N3), LIMIT));
         direct.shut();

@@ -71,7 +71,7 @@ class PeerEndpointTest {
         "site,'',UNLISTED",
         "site,'n\n1',UNLISTED"
     })
-    void aStrangerIsRefusedAndCounted(String cluster, String node, PeerRejectionReason reason)
+    void unknownPeerIsRejectedAndCounted(String cluster, String node, PeerRejectionReason reason)
             throws InterruptedException {
         Caller stranger =
                 Caller.newBuilder().setClusterId(cluster).setNode(node).build();
@@ -96,7 +96,7 @@ class PeerEndpointTest {
     }
 
     @Test
-    void aMalformedBeatIsRefusedWithItsMessage() {
+    void malformedHeartbeatIsRejectedWithItsMessage() {
         var good = GossipMessages.wireBeat(N1, 2);
         assertEquals(
                 Status.Code.INVALID_ARGUMENT,
@@ -106,7 +106,7 @@ class PeerEndpointTest {
     }
 
     @Test
-    void aRecordOfANodeThatIsNotKnownHereEndsNothing() {
+    void recordOfAnUnknownNodeKeepsTheStreamOpen() {
         // The sender may have heard of a newcomer first.
         var stranger = GossipMessages.wireBeat(new NodeId("n9"), 2);
         assertEquals(Status.Code.OK, gossip(GOOD, stranger));
@@ -148,7 +148,7 @@ class PeerEndpointTest {
 
     /** What is said of it is kept, and told the stranger, in headers of limited length. */
     @Test
-    void aStrangersLongNameIsCut() {
+    void longNameOfAnUnknownPeerIsTruncated() {
         Caller stranger = Caller.newBuilder()
                 .setClusterId("x".repeat(1 << 20))
                 .setNode("y".repeat(1 << 20))

@@ -79,7 +79,7 @@ class HttpProbeTest {
     }
 
     @Test
-    void whatIsThereInsteadIsSaid() throws IOException {
+    void unexpectedBodyIsQuoted() throws IOException {
         ProbeResult result = askChunks(200, "\n closed for\nmaintenance " + "x".repeat(100), "200", "ready");
         assertFalse(result.success());
         assertTrue(
@@ -105,7 +105,7 @@ class HttpProbeTest {
     }
 
     @Test
-    void aBodyWithoutEndIsReadInPart() throws IOException {
+    void endlessBodyIsReadInPart() throws IOException {
         String body = "x".repeat(64 * 1024) + "ready";
         try (LoopbackServer server = LoopbackServer.answering("HTTP/1.1 200 OK\r\n\r\n" + body)) {
             ProbeResult result = LocalProbes.probe(check(HttpMethod.GET, Map.of(), "200", "ready"), server.port());
@@ -115,7 +115,7 @@ class HttpProbeTest {
 
     @ParameterizedTest
     @EnumSource(HttpMethod.class)
-    void theRequestIsAsTheMonitorSays(HttpMethod method) throws Exception {
+    void requestFollowsTheMonitor(HttpMethod method) throws Exception {
         try (LoopbackServer server = LoopbackServer.answering("HTTP/1.1 200 OK\r\n\r\n")) {
             var headers = Map.of("host", "shop.example.com", "X-Probe", "lb", "accept", "text/plain");
             assertTrue(LocalProbes.probe(check(method, headers, "200", ""), server.port())

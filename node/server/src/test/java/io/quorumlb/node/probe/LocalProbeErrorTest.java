@@ -56,7 +56,7 @@ class LocalProbeErrorTest {
             """;
 
     @Test
-    void aProcessWithoutAFreeFileSaysNothingOfAHealthyMember() throws Exception {
+    void fileDescriptorExhaustionDoesNotCountAgainstTheMember() throws Exception {
         try (LoopbackServer server = LoopbackServer.answering("HTTP/1.1 200 OK\r\n\r\n")) {
             String member = ",127.0.0.2,127.0.0.1," + server.port();
             List<String> answers = run(
@@ -77,7 +77,7 @@ class LocalProbeErrorTest {
 
     @Test
     @Tag("slow")
-    void aRefusalCountsAsTheMembersOnlyIfSomethingWasSent() throws Exception {
+    void refusedConnectionCountsAgainstTheMemberOnlyIfAPacketWasSent() throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "network namespaces need root");
         String four = ",198.18.7.1,198.18.7.2,";
         String six = ",fd51:7::1,fd51:7::2,";

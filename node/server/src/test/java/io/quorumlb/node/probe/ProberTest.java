@@ -68,7 +68,7 @@ class ProberTest {
     }
 
     @Test
-    void anInterimAnswerAloneIsNone() throws IOException {
+    void interimResponseAloneFails() throws IOException {
         try (LoopbackServer server = LoopbackServer.answering("HTTP/1.1 100 Continue\r\n\r\n")) {
             ProbeResult result = probe(http(server.port(), PATIENT_MILLIS));
             assertEquals(new ProbeResult(false, "closed without a response"), result);
@@ -76,7 +76,7 @@ class ProberTest {
     }
 
     @Test
-    void asksForThePathFromTheBoundSource() throws Exception {
+    void requestsThePathFromTheBoundSource() throws Exception {
         try (LoopbackServer server = LoopbackServer.answering("HTTP/1.1 200 OK\r\n\r\n")) {
             assertTrue(probe(http(server.port(), PATIENT_MILLIS)).success());
             LoopbackServer.Seen seen = server.seen();
@@ -89,7 +89,7 @@ class ProberTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::1"})
-    void theMonitorsOwnPortIsAskedOverEitherVersionOfIp(String address) throws Exception {
+    void monitorPortIsProbedOverBothFamilies(String address) throws Exception {
         try (LoopbackServer server = LoopbackServer.answering("HTTP/1.1 200 OK\r\n\r\n")) {
             IpAddress host = IpAddress.parse(address);
             for (MonitorCheck check : List.of(new MonitorCheck.Tcp(), TestObjects.http("/up"))) {
@@ -201,7 +201,7 @@ class ProberTest {
     }
 
     @Test
-    void anAddressThatIsNotOursSaysNothingOfTheMember() {
+    void nonLocalSourceAddressIsALocalError() {
         Ipv4Address foreign = Ipv4Address.parse("192.0.2.1");
         ProbeTarget target = new ProbeTarget(1, 1, new MemberKey(SERVER, 80), monitor(PATIENT_MILLIS), foreign);
         assertEquals(

@@ -127,7 +127,7 @@ class TlsProbeTest {
     }
 
     @Test
-    void whatIsWrongWithACertificateIsSaidInPlainWords() throws Exception {
+    void certificateErrorIsExplained() throws Exception {
         ProbeTls asked = trusting(known, "web.example.com");
         String day = now.minus(Duration.ofDays(1)).toString().substring(0, 10);
         refusedButBy(asked, certificate(-9, -1).buildIssuedBy(known), "certificate expired on " + day);
@@ -172,7 +172,7 @@ class TlsProbeTest {
     }
 
     @Test
-    void anAuthorityThatCannotBeReadSaysNothingOfTheMember() throws Exception {
+    void unreadableCaIsALocalError() throws Exception {
         var authority = new CaCertificates("-----BEGIN CERTIFICATE-----MAAA-----END CERTIFICATE-----");
         try (LoopbackServer server = LoopbackServer.silent()) {
             var check = new MonitorCheck.Tls(new ProbeTls(new Trust.CustomCa(authority), ""));

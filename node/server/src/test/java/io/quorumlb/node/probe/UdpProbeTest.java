@@ -103,7 +103,7 @@ class UdpProbeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::1"})
-    void anotherAnswerIsNot(String address) throws Exception {
+    void unexpectedResponseFails(String address) throws Exception {
         try (var service = new Service(address, _ -> "error")) {
             assertEquals(
                     new ProbeResult(false, "the response of 5 bytes lacks the expected content"),
@@ -113,7 +113,7 @@ class UdpProbeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::1"})
-    void silenceIsAFailureUnlessItIsAskedForAndThenWeak(String address) throws Exception {
+    void silenceFailsUnlessAllowedAndIsThenWeak(String address) throws Exception {
         try (var service = new Service(address, _ -> "")) {
             assertEquals(
                     new ProbeResult(false, "no response within 200 ms", false),
@@ -131,7 +131,7 @@ class UdpProbeTest {
 
     @ParameterizedTest
     @CsvSource({"127.0.0.1, FAILURE", "127.0.0.1, WEAKLY_UP", "::1, FAILURE", "::1, WEAKLY_UP"})
-    void aPortWhereNobodyListensFailsAtOnce(String address, Silence silence) throws Exception {
+    void closedPortFailsAtOnce(String address, Silence silence) throws Exception {
         int port;
         try (var gone = new DatagramSocket(new InetSocketAddress(InetAddress.ofLiteral(address), 0))) {
             port = gone.getLocalPort();
@@ -142,7 +142,7 @@ class UdpProbeTest {
 
     @ParameterizedTest
     @CsvSource({"127.0.0.1, 192.0.2.1", "::1, 2001:db8::1"})
-    void anAddressThatIsNotOursSaysNothingOfTheMember(String address, String foreign) {
+    void nonLocalSourceAddressIsALocalError(String address, String foreign) {
         var monitor = TestObjects.monitor(
                 new MonitorCheck.Udp(bytes("x"), ProbeBytes.NONE, Silence.WEAKLY_UP),
                 Await.HANG,

@@ -231,7 +231,7 @@ class VipProbeTest {
     }
 
     @Test
-    void aDeadMemberIsNotSaidToLackTheVip() throws IOException, DatapathException {
+    void deadMemberIsNotReportedAsLackingTheVip() throws IOException, DatapathException {
         network.disconnect(network.member(2));
         try {
             String result = "not sent";

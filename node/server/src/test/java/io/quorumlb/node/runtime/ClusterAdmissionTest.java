@@ -26,7 +26,7 @@ class ClusterAdmissionTest {
     private Path directory;
 
     @Test
-    void nodeThatHadJoinedFoundsTheRecoveredCluster() throws Exception {
+    void nodeThatHadJoinedBootstrapsTheRecoveredCluster() throws Exception {
         NodeConfiguration written = ConfigurationFile.parse(
                 "node.yaml",
                 ConfigurationFileTest.GOOD

@@ -30,14 +30,14 @@ class KernelNetworkTest {
     private static final String LINK = "qlb-edge0";
 
     @Test
-    void whatIsAbsentIsLeftOut() {
+    void missingInterfacesAreOmitted() {
         NetworkView view = new KernelNetwork(List.of("qlb-absent0")).get().orElseThrow();
         assertTrue(view.interfaces().isEmpty());
         assertTrue(view.neighbours().isEmpty());
     }
 
     @Test
-    void anInterfaceWithoutMacHasNoAddressForUs() {
+    void interfaceWithoutAMacAddressIsUnusable() {
         assertTrue(new KernelNetwork(List.of("lo"))
                 .get()
                 .orElseThrow()

@@ -146,7 +146,7 @@ class NeighbourMoveTest {
     }
 
     @Test
-    void aStaticMacAddressIsUsedWhateverAnswersAndTheDifferenceIsSaidOnce() throws Exception {
+    void staticMacAddressIsUsedAndAMismatchIsLoggedOnce() throws Exception {
         var fixed = MacAddress.parse("02:00:00:00:77:77");
         node().operator(Command.setMemberMac("web", "be1", Optional.of(fixed)));
         Await.until("the switch has it", () -> flows(EGRESS).contains(fixed.toString()));
@@ -163,7 +163,7 @@ class NeighbourMoveTest {
     }
 
     @Test
-    void aFloodOfStrangersChangesNothingAndCostsNoProbe() throws Exception {
+    void floodFromUnwatchedAddressesChangesNothingAndCostsNoProbe() throws Exception {
         // A member that strangers have pushed out of a table has no route for longer than this; a busy machine is not
         // that slow.
         var patient = TestObjects.monitor(TestObjects.http("/"), Duration.ofSeconds(5), Duration.ofSeconds(5), 2, 3);

@@ -50,7 +50,7 @@ class PortOffloadsTest {
     }
 
     @Test
-    void isTurnedOffWhereTheSwitchTakesFramesByPacketSocketsAndKeptSo() throws LinuxException {
+    void offloadStaysDisabledOnPacketSocketPorts() throws LinuxException {
         offloads.poll();
         assertFalse(Offload.GRO.on(PORT));
         assertTrue(Offload.GRO.on(OTHER), "AF_XDP takes frames before they are merged");

@@ -21,7 +21,7 @@ class InboxTest {
     }
 
     @Test
-    void whoSaysTooMuchKeepsNobodyElseFromBeingHeard() throws Exception {
+    void floodFromOneSenderDoesNotStarveOthers() throws Exception {
         for (int i = 0; i < 640; i++) {
             inbox.deliver(from("n2"));
         }

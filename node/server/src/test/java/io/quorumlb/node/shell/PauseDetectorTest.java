@@ -27,7 +27,7 @@ class PauseDetectorTest {
     }
 
     @Test
-    void aPauseBetweenTwoBeatsIsTold() {
+    void pauseBetweenTwoHeartbeatsIsReported() {
         beats(3);
         pass(Duration.ofSeconds(7));
         beats(3);
@@ -35,7 +35,7 @@ class PauseDetectorTest {
     }
 
     @Test
-    void aPauseThatTheLoopNoticesBeforeTheNextBeatIsToldOnce() {
+    void pauseThatTheLoopNoticesFirstIsReportedOnce() {
         beats(3);
         pass(Duration.ofSeconds(7));
         assertEquals(Duration.ofSeconds(7), heartbeat.longestGap());
@@ -44,7 +44,7 @@ class PauseDetectorTest {
     }
 
     @Test
-    void theLongestOfSeveralIsTold() {
+    void longestOfSeveralPausesIsReported() {
         for (int seconds : new int[] {1, 3, 2}) {
             pass(Duration.ofSeconds(seconds));
             heartbeat.tick();

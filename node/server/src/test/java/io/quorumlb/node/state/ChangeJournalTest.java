@@ -50,7 +50,7 @@ class ChangeJournalTest {
     }
 
     @Test
-    void whatComesAfterAnIndexIsThereInOrder() throws InterruptedException {
+    void changesAfterAnIndexAreReturnedInOrder() throws InterruptedException {
         change();
         change();
         journal.advanced(++index, state);
@@ -82,7 +82,7 @@ class ChangeJournalTest {
     }
 
     @Test
-    void afterASnapshotOnlyWhatFollowsIsKnown() throws InterruptedException {
+    void onlyChangesAfterASnapshotAreKnown() throws InterruptedException {
         change();
         index = 101;
         journal.advanced(index, state);
@@ -106,7 +106,7 @@ class ChangeJournalTest {
     }
 
     @Test
-    void whoIsAheadOfThisNodeWaits() throws InterruptedException {
+    void readerAheadOfTheNodeWaits() throws InterruptedException {
         change();
         ChangeJournal.Page page = journal.after(7, NO_WAIT);
         assertTrue(page.complete());

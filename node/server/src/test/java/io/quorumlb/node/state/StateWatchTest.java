@@ -31,7 +31,7 @@ class StateWatchTest {
     private final StateWatch watch = new StateWatch(state(1));
 
     @Test
-    void thePresentStateIsLookedAtFirst() throws InterruptedException {
+    void currentStateIsCheckedFirst() throws InterruptedException {
         assertTrue(watch.await(seen -> incarnation(seen) == 1, Duration.ZERO));
         assertFalse(watch.await(seen -> incarnation(seen) == 2, Duration.ZERO));
         assertFalse(watch.await(seen -> incarnation(seen) == 2, Duration.ofMillis(-1)));

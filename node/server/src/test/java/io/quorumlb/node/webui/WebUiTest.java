@@ -52,7 +52,7 @@ class WebUiTest {
     }
 
     @Test
-    void aBrowserIsToldToTrustNothingElse() throws Exception {
+    void contentSecurityPolicyAllowsOnlyOwnResources() throws Exception {
         HttpResponse<String> page = send("GET", "/");
         assertEquals(200, page.statusCode());
         assertEquals(
@@ -69,7 +69,7 @@ class WebUiTest {
     }
 
     @Test
-    void whatThePageRefersToIsThere() throws Exception {
+    void referencedFilesExist() throws Exception {
         List<String> references = REFERENCE
                 .matcher(send("GET", "/").body())
                 .results()
@@ -97,12 +97,12 @@ class WebUiTest {
                 "/page/%2e%2e/page.css",
                 "/pages"
             })
-    void nothingElseIsAFileOfThePage(String path) throws Exception {
+    void otherPathsAreNotServed(String path) throws Exception {
         assertEquals(OTHERS, send("GET", path).body());
     }
 
     @Test
-    void callsGoToTheOthers() throws Exception {
+    void postRequestsGoToTheNextHandler() throws Exception {
         assertEquals(OTHERS, send("POST", "/").body());
         assertEquals("", send("HEAD", "/").body());
     }

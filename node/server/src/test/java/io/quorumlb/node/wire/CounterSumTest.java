@@ -46,7 +46,7 @@ class CounterSumTest {
     }
 
     @Test
-    void whatIsOneThingIsAddedUpAndTheRestStands() {
+    void matchingCountersAreSummedAndOthersAreKept() {
         NodeCounters first = node(10).addMembers(member(1, 1, 3))
                 .addMembers(member(1, 2, 4))
                 .addDrops(DropCounters.newBuilder()

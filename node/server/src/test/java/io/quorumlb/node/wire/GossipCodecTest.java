@@ -50,7 +50,7 @@ class GossipCodecTest {
     }
 
     @SeededTest(300)
-    void everyMessageComesBackEqual(long seed) throws InvalidProtocolBufferException {
+    void everyMessageRoundTrips(long seed) throws InvalidProtocolBufferException {
         GossipMessage original = GossipMessages.any(new Random(seed));
         List<GossipParts.Part> parts = GossipParts.of(original);
         assertEquals(1, parts.size());
@@ -96,7 +96,7 @@ class GossipCodecTest {
     }
 
     @Test
-    void waitingMakesBeatsOlderAndAgesAreRoundedUp() {
+    void queueingAgesHeartbeatsAndAgesAreRoundedUp() {
         Heartbeat beat = GossipMessages.beat(N1, 1, 1).agedBy(Duration.ofNanos(1));
         GossipRequest wire = GossipParts.of(GossipMessages.of(beat)).getFirst().toWire(CALLER, Duration.ofMillis(20));
         assertEquals(21, wire.getBeats(0).getAgeMillis());
@@ -174,7 +174,7 @@ class GossipCodecTest {
     }
 
     @Test
-    void whatIsUnderstoodCompletelyIsNotKeptTwice() {
+    void fullyDecodedEntryIsNotStoredTwice() {
         RecordEntry entry = GossipCodec.fromWire(with(member(UP).build()))
                 .deltas()
                 .getFirst()
@@ -184,7 +184,7 @@ class GossipCodecTest {
     }
 
     @Test
-    void whatIsMalformedIsNamed() {
+    void malformedMessageIsReported() {
         refused("beat.owner", message -> message.getBeatsBuilder(0).setOwner("N 1"));
         refused("beat.incarnation", message -> message.getBeatsBuilder(0).setIncarnation(-1));
         refused("beats.owner n1 is given twice", message -> message.addBeats(message.getBeats(0)));

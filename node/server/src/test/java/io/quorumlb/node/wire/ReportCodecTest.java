@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class ReportCodecTest {
     @SeededTest(200)
-    void everyReportComesBackEqual(long seed) throws InvalidProtocolBufferException {
+    void everyReportRoundTrips(long seed) throws InvalidProtocolBufferException {
         NodeReport original = GossipMessages.report(new Random(seed));
         byte[] bytes = ReportCodec.toWire(original).toByteArray();
         assertEquals(original, ReportCodec.fromWire(io.quorumlb.proto.v1.NodeReport.parseFrom(bytes)));
@@ -31,7 +31,7 @@ class ReportCodecTest {
     }
 
     @Test
-    void whatIsMalformedIsNamed() {
+    void malformedReportIsReported() {
         refused("report.datapath", io.quorumlb.proto.v1.NodeReport.Builder::clearDatapath);
         refused("report.role", message -> message.setRole(RaftRole.RAFT_ROLE_UNSPECIFIED));
         refused("report.role", message -> message.setRoleValue(99));

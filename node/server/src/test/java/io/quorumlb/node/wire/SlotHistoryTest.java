@@ -80,7 +80,7 @@ class SlotHistoryTest {
     }
 
     @Test
-    void beforeTheFirstChangeThereIsNone() {
+    void noChangeIsShownBeforeTheFirst() {
         assertEquals(GetPoolSlotsResponse.getDefaultInstance(), said());
         next("first", AdminState.ENABLED, 0);
         assertFalse(said().hasLastChange());

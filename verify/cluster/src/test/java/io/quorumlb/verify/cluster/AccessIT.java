@@ -49,7 +49,7 @@ final class AccessIT {
     }
 
     @Test
-    void whoDoesNotSayWhoItIsIsRefusedOnBothPorts(Lab lab) throws Exception {
+    void unauthenticatedCallIsRejectedOnBothPorts(Lab lab) throws Exception {
         ManagedChannel channel = lab.api(NODE).channel(LabCredentials.anonymous());
         try (HttpClient client =
                 HttpClient.newBuilder().sslContext(LabCredentials.context()).build()) {

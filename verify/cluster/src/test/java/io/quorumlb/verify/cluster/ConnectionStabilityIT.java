@@ -30,7 +30,7 @@ final class ConnectionStabilityIT {
     private static final String RESET = "Connection reset by peer";
 
     @Test
-    void thePredictedTablesAreTheOnesOfTheSite() {
+    void predictedTablesMatchTheLab() {
         assertEquals(Lab.ALL, PoolDigests.of(pool -> digest(pool, List.of())));
         assertEquals(Lab.WITHOUT_BE1, PoolDigests.of(pool -> digest(pool, List.of(MEMBER))));
     }

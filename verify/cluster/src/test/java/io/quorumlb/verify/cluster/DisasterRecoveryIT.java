@@ -20,7 +20,7 @@ final class DisasterRecoveryIT {
     private static final int STOP_SECONDS = 20;
 
     @Test
-    void theLastNodeGoesOnAndThoseOfBeforeComeBackAnew(Lab lab) {
+    void survivorContinuesAndFormerNodesRejoin(Lab lab) {
         Container last = lab.container("n1");
         List<String> lost = Lab.others("n1");
         lost.forEach(node -> lab.container(node).stop(STOP_SECONDS));

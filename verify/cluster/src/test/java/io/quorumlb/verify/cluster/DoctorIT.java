@@ -67,7 +67,7 @@ final class DoctorIT {
     }
 
     @Test
-    void nothingThatIsNotPlantedIsFound(Lab lab) {
+    void healthyLabHasNoFindings(Lab lab) {
         // Earlier tests alter flows and send fragments and rejected peer calls. The test host may be low on disk,
         // forward packets or
         // step its clock.
@@ -85,7 +85,7 @@ final class DoctorIT {
     }
 
     @Test
-    void whatTheControllerPutsRightByItself(Lab lab) {
+    void controllerRepairsOffloadAddressAndIngressFilter(Lab lab) {
         Container node = lab.container(NODE);
         node.shell("ethtool -K p3 tx on; ip address del 10.30.0.12/24 dev p3; nft flush ruleset");
         PollTimer.start().until("offload, address and guard are as they were", () -> {
@@ -99,7 +99,7 @@ final class DoctorIT {
     }
 
     @Test
-    void aWatchdogThatIsGone(Lab lab) {
+    void missingWatchdogIsReported(Lab lab) {
         planted(
                 lab,
                 "kill -STOP $(cat /run/quorumlb/watchdog.pid)",
@@ -110,7 +110,7 @@ final class DoctorIT {
     }
 
     @Test
-    void forwardingByTheKernel(Lab lab) {
+    void kernelForwardingIsReported(Lab lab) {
         String before =
                 lab.container(NODE).shell("cat /proc/sys/net/ipv4/ip_forward").strip();
         boolean writable = lab.container(NODE)
@@ -129,7 +129,7 @@ final class DoctorIT {
     }
 
     @Test
-    void aBirdThatDoesNotAnswer(Lab lab) {
+    void unresponsiveBirdIsReported(Lab lab) {
         planted(
                 lab,
                 "kill -STOP $(cat /run/quorumlb/bird.pid)",
@@ -140,7 +140,7 @@ final class DoctorIT {
     }
 
     @Test
-    void aForeignFlow(Lab lab) {
+    void foreignFlowIsReported(Lab lab) {
         planted(
                 lab,
                 "ovs-ofctl -O OpenFlow15 add-flow br-lb cookie=0xdeadbeef,table=11,priority=7,reg0=9,actions=drop",
@@ -150,7 +150,7 @@ final class DoctorIT {
     }
 
     @Test
-    void anAlteredFlow(Lab lab) {
+    void alteredFlowIsReported(Lab lab) {
         lab.container(NODE)
                 .shell("ovs-ofctl -O OpenFlow15 --strict mod-flows br-lb"
                         + " table=11,priority=100,reg0=1,reg1=99,actions=drop");
@@ -159,7 +159,7 @@ final class DoctorIT {
     }
 
     @Test
-    void aSettingOfOpenVSwitch(Lab lab) {
+    void wrongOpenVSwitchSettingIsReported(Lab lab) {
         planted(
                 lab,
                 "ovs-vsctl --no-wait remove Open_vSwitch . other_config n-revalidator-threads",
@@ -169,7 +169,7 @@ final class DoctorIT {
     }
 
     @Test
-    void aBridgeThatDoesNotSpeakOpenFlow15(Lab lab) {
+    void bridgeWithoutOpenFlow15IsReported(Lab lab) {
         planted(
                 lab,
                 "ovs-vsctl --no-wait set bridge br-lb protocols=OpenFlow14",
@@ -180,7 +180,7 @@ final class DoctorIT {
     }
 
     @Test
-    void aBridgeWithInBandControl(Lab lab) {
+    void inBandControlIsReported(Lab lab) {
         planted(
                 lab,
                 "ovs-vsctl --no-wait set bridge br-lb other_config:disable-in-band=false",
@@ -190,7 +190,7 @@ final class DoctorIT {
     }
 
     @Test
-    void aNodeThatSeesNoMember(Lab lab) {
+    void blindNodeIsReported(Lab lab) {
         planted(
                 lab,
                 "nft 'table ip quorumlb_blind { chain out { type filter hook output priority 0;"
@@ -202,7 +202,7 @@ final class DoctorIT {
     }
 
     @Test
-    void aLeaderThatHearsNobody(Lab lab) {
+    void leaderWithoutObservationsIsReported(Lab lab) {
         String leader = lab.leader();
         lab.container(leader)
                 .shell("nft 'table ip quorumlb_deaf {"
@@ -226,7 +226,7 @@ final class DoctorIT {
     }
 
     @Test
-    void aNodeThatCannotBeAsked(Lab lab) {
+    void unreachableNodeIsReported(Lab lab) {
         lab.container("n3").pause();
         try {
             DiagnoseResponse response = diagnosed(lab);

@@ -94,7 +94,7 @@ final class FaultsIT {
     }
 
     @Test
-    void deletedFlowsAreThereAgainBeforeAConnectionIsLost(Lab lab) {
+    void deletedFlowsAreRestoredBeforeAConnectionIsLost(Lab lab) {
         long repaired = datapath(lab, "n3").getRepairedFlows();
         assertNothingLost(under(
                 lab,
@@ -104,14 +104,14 @@ final class FaultsIT {
     }
 
     @Test
-    void whoAltersFlowsAgainAndAgainIsNamed(Lab lab) {
+    void repeatedFlowChangesAreReported(Lab lab) {
         assertNothingLost(under(
                 lab, () -> so(datapath(lab, "n1").getContested(), datapath(lab, "n1")), "tamper-flow", "n1", "10"));
     }
 
     @ParameterizedTest
     @CsvSource({"control, both", "control, in"})
-    void aNodeThatIsCutOffFromTheOthersIsNotMissed(String side, String way, Lab lab) {
+    void isolatedNodeCausesNoOutage(String side, String way, Lab lab) {
         assertNothingLost(under(
                 lab,
                 () -> so(!NodeApi.statusOf(lab.api("n1").status(), "n3").getReachable(), "n1 hears n3"),
@@ -143,7 +143,7 @@ final class FaultsIT {
     }
 
     @Test
-    void aSlowLinkBetweenNodesIsFeltByWritesOnly(Lab lab) {
+    void slowLinkBetweenNodesDelaysOnlyWrites(Lab lab) {
         NodeApi leader = lab.api(lab.leader());
         try {
             assertNothingLost(under(
@@ -179,7 +179,7 @@ final class FaultsIT {
     }
 
     @Test
-    void aSlowDiskOfTheLeaderIsNoMatterOfClients(Lab lab) {
+    void slowLeaderDiskDoesNotAffectClients(Lab lab) {
         assertNothingLost(under(lab, Optional::empty, "slow-disk", lab.leader(), "10"));
     }
 
@@ -197,7 +197,7 @@ final class FaultsIT {
     }
 
     @Test
-    void aMemberThatComesAndGoesIsHeldDown(Lab lab) {
+    void flappingMemberIsSuppressed(Lab lab) {
         NodeApi node = lab.api("n1");
         PoolGuards before = node.setGuards(LabPool.WEB.poolName(), PoolGuards.getDefaultInstance());
         node.setGuards(
@@ -224,7 +224,7 @@ final class FaultsIT {
     }
 
     @Test
-    void thoseWhoAreLeftServeWhenMostMembersDie(Lab lab) {
+    void remainingMembersServeWhenMostDie(Lab lab) {
         under(
                 lab,
                 () -> {
@@ -255,7 +255,7 @@ final class FaultsIT {
     }
 
     @Test
-    void twoBlindObserversTakeNobodyOut(Lab lab) {
+    void twoBlindObserversRemoveNoMember(Lab lab) {
         assertNothingLost(leaving(
                 lab,
                 () -> {

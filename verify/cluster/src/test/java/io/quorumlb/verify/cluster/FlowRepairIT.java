@@ -54,7 +54,7 @@ final class FlowRepairIT {
     }
 
     @Test
-    void aFlowAddedInOurNameIsRemovedAndCounted(Lab lab) {
+    void flowAddedWithOurCookieIsRemovedAndCounted(Lab lab) {
         long repaired = report(lab).getRepairedFlows();
         var since = PollTimer.start();
         ofctl(
@@ -72,7 +72,7 @@ final class FlowRepairIT {
     }
 
     @Test
-    void whoFightsUsIsNamed(Lab lab) {
+    void repeatedInterferenceIsReported(Lab lab) {
         String altered = SLOT_MATCH + ",actions=drop";
         // Uses another node than the other tests, because repairs stay throttled there for a minute.
         lab.container(FOUGHT_OVER)

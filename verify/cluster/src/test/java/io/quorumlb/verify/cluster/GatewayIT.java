@@ -25,13 +25,13 @@ final class GatewayIT {
 
     @Tag("long")
     @Test
-    void aFrozenFollowersGatewaysGoToTheOthersAndComeHome(Lab lab) {
+    void gatewaysOfAFrozenFollowerFailOverAndBack(Lab lab) {
         freeze(lab, Lab.others(lab.leader()).getLast());
     }
 
     @Tag("long")
     @Test
-    void soDoTheLeaders(Lab lab) {
+    void gatewaysOfAFrozenLeaderFailOverAndBack(Lab lab) {
         freeze(lab, lab.leader());
     }
 

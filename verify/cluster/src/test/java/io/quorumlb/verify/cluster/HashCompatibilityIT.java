@@ -59,7 +59,7 @@ class HashCompatibilityIT {
     private Path there;
 
     @Test
-    void tenThousandPacketsGetTheSameSlotsFromBothWhateverTheirMacAddresses() throws Exception {
+    void bothVersionsGiveTenThousandPacketsTheSameSlots() throws Exception {
         try (var _ = new PrivateSwitch(here);
                 var newer = new ContainerSwitch(there)) {
             Fingerprint older = fingerprint(here, ONE);

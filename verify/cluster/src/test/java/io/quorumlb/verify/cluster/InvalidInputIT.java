@@ -76,7 +76,8 @@ final class InvalidInputIT {
 
     @ParameterizedTest
     @CsvSource({"other-site, n1", "quorumlb-site, n9", "quorumlb-site, n2", "'', n1", "quorumlb-site, ''"})
-    void aStrangerOnThePeerPortIsRefusedAndCounted(String cluster, String caller, Lab lab) throws Exception {
+    void unauthenticatedClientOnThePeerPortIsRejectedAndCounted(String cluster, String caller, Lab lab)
+            throws Exception {
         GetClusterStatusResponse before = lab.api(NODE).status();
         double counted = refused(lab);
         ManagedChannel channel = Grpc.newChannelBuilderForAddress(

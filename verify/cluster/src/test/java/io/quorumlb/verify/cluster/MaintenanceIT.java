@@ -35,7 +35,7 @@ final class MaintenanceIT {
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
     @Test
-    void aRollingRestartOfAllMachinesLosesNoPacketAndBreaksNoConnection(Lab lab) {
+    void rollingRestartOfAllHostsLosesNoPacketAndBreaksNoConnection(Lab lab) {
         lab.awaitGatewaysReturned();
         lab.endHandovers();
         Container client = lab.container("client").withTimeout(LIMIT.multipliedBy(2));

@@ -54,7 +54,7 @@ final class NodeJoinIT {
     }
 
     @Test
-    void aMachineJoinsWithOneCommandServesAndLeaves(Lab lab) {
+    void hostJoinsWithOneCommandServesAndLeaves(Lab lab) {
         Container operator = lab.container("n1").withTimeout(LIMIT);
         CompletableFuture<Traffic> traffic = CompletableFuture.supplyAsync(() -> Traffic.send(
                 lab.container("client").withTimeout(LIMIT.multipliedBy(3)),

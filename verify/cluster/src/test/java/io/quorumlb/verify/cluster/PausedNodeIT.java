@@ -49,7 +49,7 @@ final class PausedNodeIT {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("pauses")
-    void aFrozenFollowerIsNotMissedAndComesBack(Duration pause, Lab lab) {
+    void frozenFollowerCausesNoOutageAndReturns(Duration pause, Lab lab) {
         freeze(lab, Lab.others(lab.leader()).getFirst(), pause);
     }
 

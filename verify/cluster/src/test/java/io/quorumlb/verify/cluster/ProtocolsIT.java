@@ -35,7 +35,7 @@ final class ProtocolsIT {
     /** Uses one pool per address family that has both a UDP and an HTTP listener. */
     @ParameterizedTest
     @EnumSource(names = {"WEB2", "WEB6"})
-    void tcpAndUdpGoWhereTheHashSaysThroughEachNode(LabPool pool, Lab lab) {
+    void tcpAndUdpFollowTheHashOnEveryNode(LabPool pool, Lab lab) {
         SortedMap<Integer, String> tcp = predicted(pool, SlotPrediction.TCP, LabPool.VIP_PORT);
         SortedMap<Integer, String> udp = predicted(pool, SlotPrediction.UDP, DNS);
         try {
@@ -111,7 +111,7 @@ final class ProtocolsIT {
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"WEB2, fd00:99::77, [fd00:20::9]:80, IPv6", "WEB6, 10.99.0.77, 10.20.0.9:80, IPv4"})
-    void mixedVersionsOfIpAreRefused(LabPool pool, String vip, String member, String family, Lab lab) {
+    void mixedAddressFamiliesAreRejected(LabPool pool, String vip, String member, String family, Lab lab) {
         ScratchObjects setup = new ScratchObjects(lab);
         Container.Output listener =
                 setup.lbctl("listener", "create", "mixed", vip, "--port", "80", "--pool", pool.poolName());
@@ -164,7 +164,7 @@ final class ProtocolsIT {
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"10.20.0.2:5355", "[fd00:20::2]:5355"})
-    void silenceIsUpOnlyWhereItIsAskedForAndShownAsWeak(String be1, Lab lab) {
+    void silenceCountsAsUpOnlyIfAllowedAndIsShownAsWeak(String be1, Lab lab) {
         try (ScratchObjects setup = new ScratchObjects(lab)) {
             setup.create("pool", "dns", "--monitor", "udp", "--payload", "quiet", "--silence-up");
             setup.create("member", "dns/be1", "be1", be1, "--pool", "dns", "--segment", "p2");

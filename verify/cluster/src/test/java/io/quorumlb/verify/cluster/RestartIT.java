@@ -23,7 +23,7 @@ final class RestartIT {
     private static final List<String> LIVING_PEERS = List.of("router", "client", "be2", "be3", "be4");
 
     @Test
-    void aRestartedSiteServesTheSameGenerationWithoutTheDeadMember(Lab lab) {
+    void restartedLabServesTheSameGenerationWithoutTheDeadMember(Lab lab) {
         try {
             lab.container("be1").stop(0);
             lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.WITHOUT_BE1);

@@ -23,7 +23,7 @@ final class SwitchIT {
     private static final Duration LEADERLESS = Duration.ofSeconds(Integer.getInteger("quorumlb.leaderless", 6));
 
     @Test
-    void aRestartedSwitchIsFilledAgainAndTheNodeSaysHowLongItTook(Lab lab) {
+    void restartedSwitchIsRefilledAndTheOutageIsReported(Lab lab) {
         String node = Lab.others(lab.leader()).getFirst();
         Container container = lab.container(node);
         SwitchReport before = lab.api(node).report().getDatapath();
@@ -47,7 +47,7 @@ final class SwitchIT {
 
     @Tag("long")
     @Test
-    void aControllerThatStartsWhereNobodyLeadsChangesNothingAndStaysInTraffic(Lab lab) {
+    void controllerThatStartsWithoutALeaderChangesNothingAndStaysInTraffic(Lab lab) {
         String node = Lab.others(lab.leader()).getFirst();
         List<String> others = Lab.others(node);
         Container container = lab.container(node);
@@ -91,7 +91,7 @@ final class SwitchIT {
 
     @Tag("long")
     @Test
-    void whereAllControllersAreSilentEveryNodeServesAndOneThatIsBackServesFirst(Lab lab) {
+    void allNodesServeWithoutControllersAndARestartedOneIsPreferred(Lab lab) {
         String node = Lab.others(lab.leader()).getFirst();
         var traffic = lab.startTraffic("--rate", "200", "--seconds", "30");
         Lab.NODES.forEach(each -> signal(lab, each, "STOP"));

@@ -54,7 +54,7 @@ final class TraceIT {
 
     @ParameterizedTest
     @CsvSource({"WEB, 6, 80", "WEB2, 17, 53", "WEB6, 6, 80", "WEB6, 17, 53"})
-    void allNodesSayWhoARealPacketReaches(LabPool pool, int protocol, int port, Lab lab) {
+    void allNodesPredictTheMemberOfARealPacket(LabPool pool, int protocol, int port, Lab lab) {
         String sources = FIRST_PORT + "-" + (FIRST_PORT + PACKETS - 1);
         Traffic traffic = protocol == SlotPrediction.UDP
                 ? Traffic.send(lab.container("client"), pool.target(port), "--source-ports", sources, "--udp")

@@ -65,20 +65,20 @@ class DeletedMembersTest {
     }
 
     @Test
-    void whatIsConfiguredStays() {
+    void configuredMembersAreKept() {
         var pools = List.of(pool(ClusterFixture.WEB, member(1, "10.20.0.2:8080"), member(2, "10.30.0.2:8080")));
         assertEquals(pools, withoutConflicts(log.state(), pools));
     }
 
     @Test
-    void aDepartedMemberServesOnWhileNobodyHasItsReplies() {
+    void deletedMemberStaysWhileItsReplyKeyIsFree() {
         log.operator(new Command.DeleteMember("web", "be1"));
         var pools = List.of(pool(ClusterFixture.WEB, member(1, "10.20.0.2:8080"), member(2, "10.30.0.2:8080")));
         assertEquals(List.of(1, 2), ids(withoutConflicts(log.state(), pools)));
     }
 
     @Test
-    void itGivesWayToOneThatWasConfiguredSince() {
+    void deletedMemberYieldsToALaterConfiguredOne() {
         log.operator(new Command.DeleteMember("web", "be1"));
         listener("api", "api", "10.99.0.20", new Traffic.Everything());
         log.operator(new Command.CreateMember(
@@ -91,7 +91,7 @@ class DeletedMembersTest {
     }
 
     @Test
-    void oneThatIsCreatedAgainStaysBesideItself() {
+    void recreatedMemberCoexistsWithItsDeletedEntry() {
         log.operator(new Command.DeleteMember("web", "be1"));
         log.operator(new Command.CreateMember(
                 "web", "p2", new Member(0, 0, 0, "be1", MemberKey.parse("10.20.0.2:8080"), 1, AdminState.ENABLED)));
@@ -101,7 +101,7 @@ class DeletedMembersTest {
     }
 
     @Test
-    void ofTwoDepartedOnesTheFirstStays() {
+    void firstOfTwoConflictingDeletedMembersStays() {
         listener("api", "api", "10.99.0.20", Traffic.port(Protocol.TCP, 80));
         var pools = List.of(
                 pool(ClusterFixture.WEB, member(91, "10.20.0.9:8080")), pool(API, member(92, "10.20.0.9:8080")));
@@ -109,7 +109,7 @@ class DeletedMembersTest {
     }
 
     @Test
-    void oneOfAnotherVersionOfIpHasNoPlace() {
+    void deletedMemberOfAnotherFamilyIsDropped() {
         listener("api", "api", "2001:db8::20", new Traffic.Everything());
         var pools = List.of(pool(API, member(92, "10.20.0.9:8080")));
         assertEquals(List.of(), ids(withoutConflicts(log.state(), pools)));

@@ -47,17 +47,17 @@ class GatewayPlanTest {
     }
 
     @Test
-    void whileAllAreWellNothingMoves() {
+    void nothingMovesWhileAllNodesAreHealthy() {
         assertEquals(new TreeMap<>(), next(GatewayCandidate.SETTLED, GatewayCandidate.TAKES, GatewayCandidate.HOLDS));
     }
 
     @Test
-    void whatALostNodeHadIsSpreadOverTheOthers() {
+    void gatewaysOfALostNodeAreSpreadOverTheOthers() {
         assertEquals(away(N3, N1, N2), next(GatewayCandidate.TAKES, GatewayCandidate.TAKES, GatewayCandidate.LOST));
     }
 
     @Test
-    void itComesHomeOnlyOnceTheHomeIsSettled() {
+    void gatewayFailsBackOnlyOnceItsPreferredOwnerIsSettled() {
         var moved = next(GatewayCandidate.SETTLED, GatewayCandidate.SETTLED, GatewayCandidate.LOST);
         assertEquals(moved, next(GatewayCandidate.SETTLED, GatewayCandidate.SETTLED, GatewayCandidate.HOLDS));
         assertEquals(moved, next(GatewayCandidate.SETTLED, GatewayCandidate.SETTLED, GatewayCandidate.TAKES));
@@ -66,7 +66,7 @@ class GatewayPlanTest {
     }
 
     @Test
-    void whoTookOverAndIsLostLosesAll() {
+    void lostFailoverOwnerLosesAllGateways() {
         next(GatewayCandidate.TAKES, GatewayCandidate.TAKES, GatewayCandidate.LOST);
         SortedMap<GatewayId, NodeId> all = away(N3, N2, N2);
         all.putAll(away(N1, N2, N2));
@@ -74,7 +74,7 @@ class GatewayPlanTest {
     }
 
     @Test
-    void withNobodyFitItStaysWhereItIs() {
+    void gatewayStaysWithoutAnEligibleNode() {
         assertEquals(new TreeMap<>(), next(GatewayCandidate.LOST, GatewayCandidate.LOST, GatewayCandidate.HOLDS));
         assertEquals(new TreeMap<>(), next(GatewayCandidate.HOLDS, GatewayCandidate.HOLDS, GatewayCandidate.LOST));
     }

@@ -27,7 +27,7 @@ class GossipConvergenceTest {
     }
 
     @SeededTest(150)
-    void convergesAfterAnyTrouble(long seed) {
+    void convergesAfterAnyFault(long seed) {
         var dice = new Random(seed);
         int size = 2 + dice.nextInt(4);
         var world = new GossipCluster(seed, size);

@@ -32,7 +32,7 @@ class GossipExchangeTest {
     private final GossipNode n1 = new GossipNode();
 
     @Test
-    void afterGoingAboveAPeerIsSentTheWholeRecord() {
+    void peerGetsTheWholeRecordAfterAnIncarnationBump() {
         n1.run(INTERVAL);
         n1.driver.forget();
         n1.hear(only(beat(ClusterFixture.N1, 9, 1000, 1000, Duration.ZERO)));
@@ -43,7 +43,7 @@ class GossipExchangeTest {
     }
 
     @Test
-    void aQuietNodeBeatsEveryHalfSecondWithGrowingSequence() {
+    void idleNodeSendsAHeartbeatEveryHalfSecondWithAGrowingSequence() {
         n1.run(Duration.ofSeconds(2));
         n1.driver.forget();
         n1.run(Duration.ofSeconds(10));
@@ -83,7 +83,7 @@ class GossipExchangeTest {
     }
 
     @Test
-    void aGapIsAskedForAtOnceAndThenNotAgainForAWhile() {
+    void gapIsRequestedAtOnceAndThenRateLimited() {
         var gap =
                 new RecordDelta(ClusterFixture.N3, 4, 50, 51, 51, List.of(member(ClusterFixture.N3, 1, 51, Health.UP)));
         n1.hear(ClusterFixture.N2, only(gap));
@@ -100,7 +100,7 @@ class GossipExchangeTest {
     }
 
     @Test
-    void whatABeatSpeaksOfIsAskedForFromOneAfterTheOther() {
+    void missingVersionIsRequestedFromOnePeerAfterAnother() {
         n1.hear(ClusterFixture.N2, only(beat(ClusterFixture.N3, 4, 9, 30, Duration.ZERO)));
         assertEquals(0, n1.wanted(ClusterFixture.N2).size(), "it may be on its way from the owner");
         n1.run(Duration.ofMillis(100));
@@ -119,7 +119,7 @@ class GossipExchangeTest {
     }
 
     @Test
-    void whoAsksIsSentAllThatIsHeldAfterHisStamp() {
+    void requestReturnsAllEntriesAfterItsStamp() {
         n1.hear(ClusterFixture.N3, n1.record(ClusterFixture.N3, 4, 30, Duration.ZERO, Health.UP));
         n1.driver.forget();
         n1.hear(
@@ -144,7 +144,7 @@ class GossipExchangeTest {
     }
 
     @Test
-    void everyHalfSecondOnePeerIsToldHowMuchIsHeldAndOverTimeAllAre() {
+    void digestGoesToOnePeerEveryHalfSecondInRotation() {
         n1.run(Duration.ofSeconds(20));
         long n2 = n1.sent(ClusterFixture.N2).stream()
                 .filter(message -> !message.held().isEmpty())
@@ -174,7 +174,7 @@ class GossipExchangeTest {
     }
 
     @Test
-    void manyRemovedEntriesBeginTheRecordAnew() {
+    void manyRemovedEntriesRestartTheRecord() {
         NodeState state = n1.driver.state();
         OwnRecord own = state.gossip().own();
         List<RecordEntry> gone = new ArrayList<>();

@@ -35,7 +35,7 @@ class GossipFreshnessTest {
     }
 
     @Test
-    void aBeatRefreshesAllThatHasNotChanged() {
+    void heartbeatRefreshesUnchangedEntries() {
         n1.hear(n1.record(ClusterFixture.N2, 1, 7, Duration.ZERO, Health.UP));
         n1.run(Duration.ofSeconds(2));
         n1.hear(only(beat(ClusterFixture.N2, 1, 8, 7, Duration.ofMillis(10))));
@@ -45,7 +45,7 @@ class GossipFreshnessTest {
     }
 
     @Test
-    void aBeatOfALaterVersionRefreshesNothingUntilThatVersionIsHeld() {
+    void heartbeatOfALaterVersionRefreshesNothingUntilThatVersionArrives() {
         n1.hear(n1.record(ClusterFixture.N2, 1, 7, Duration.ZERO, Health.UP));
         n1.run(Duration.ofSeconds(2));
         n1.hear(only(beat(ClusterFixture.N2, 1, 8, 9, Duration.ZERO)));
@@ -79,7 +79,7 @@ class GossipFreshnessTest {
     }
 
     @Test
-    void theSameBeatHeardAgainDoesNotMakeAnythingYounger() {
+    void duplicateHeartbeatRefreshesNothing() {
         n1.hear(n1.record(ClusterFixture.N2, 1, 7, Duration.ofMillis(100), Health.UP));
         n1.run(Duration.ofMillis(600));
         n1.hear(ClusterFixture.N3, only(beat(ClusterFixture.N2, 1, 7, 7, Duration.ofMillis(10))));
@@ -102,7 +102,7 @@ class GossipFreshnessTest {
     }
 
     @Test
-    void whatComesInAfterAStandstillMayHaveWaitedForAsLong() {
+    void messageReceivedAfterAPauseIsAgedByThePause() {
         n1.hear(n1.record(ClusterFixture.N2, 1, 7, Duration.ZERO, Health.UP));
         n1.standStill(Duration.ofSeconds(5));
         n1.hear(only(beat(ClusterFixture.N2, 1, 8, 7, Duration.ZERO)));
@@ -114,7 +114,7 @@ class GossipFreshnessTest {
     }
 
     @Test
-    void aNodeGoesAboveALaterLifeOfItself() {
+    void nodeSupersedesALaterIncarnationOfItself() {
         n1.run(Duration.ofMillis(100));
         n1.hear(only(beat(ClusterFixture.N1, 9, 1000, 1000, Duration.ZERO)));
         assertEquals(
@@ -139,7 +139,7 @@ class GossipFreshnessTest {
     }
 
     @Test
-    void aLifeThatNobodyCanHaveMutesNobody() {
+    void impossibleIncarnationSilencesNoNode() {
         n1.run(Duration.ofMillis(100));
         n1.hear(n1.record(ClusterFixture.N1, Long.MAX_VALUE, 7, Duration.ZERO, Health.DOWN));
         n1.run(INTERVAL);

@@ -11,7 +11,7 @@ class DecisionInputsTest {
     private final List<Integer> large = List.of(1, 2, 3);
 
     @Test
-    void theSameObjectsAreTheSameAlsoWithinAnotherOptional() {
+    void identicalObjectsAreEqualInsideDifferentOptionals() {
         var before = DecisionInputs.of(large, true, Optional.of(large));
         assertTrue(DecisionInputs.of(large, true, Optional.of(large)).isSameAs(before));
         assertFalse(DecisionInputs.of(large, false, Optional.of(large)).isSameAs(before));
@@ -20,7 +20,7 @@ class DecisionInputsTest {
     }
 
     @Test
-    void whatWasMadeAnewIsLookedAtAgain() {
+    void recreatedObjectCountsAsChanged() {
         assertFalse(DecisionInputs.of(List.of(1, 2, 3)).isSameAs(DecisionInputs.of(large)));
     }
 }

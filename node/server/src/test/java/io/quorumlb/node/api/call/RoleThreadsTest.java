@@ -24,7 +24,7 @@ class RoleThreadsTest {
     private final RoleThreads threads = new RoleThreads("test-");
 
     @Test
-    void aViewersWorkKeepsNoAdministratorWaiting() throws Exception {
+    void viewersWorkDoesNotBlockAnAdministrator() throws Exception {
         var begun = new CountDownLatch(1);
         var over = new CompletableFuture<String>();
         var answer = new CompletableFuture<String>();
@@ -47,7 +47,7 @@ class RoleThreadsTest {
 
     /** The kernel says how nice the computing thread is. */
     @Test
-    void computingGivesWayToTheRestOfTheNode() throws Exception {
+    void computationYieldsToTheRestOfTheNode() throws Exception {
         String stat = threads.compute(VIEWER, () -> Files.readString(Path.of("/proc/thread-self/stat")));
         // The name, in brackets, may have spaces in it; state is the first field behind it, nice the seventeenth.
         String nice = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[16];
@@ -55,7 +55,7 @@ class RoleThreadsTest {
     }
 
     @Test
-    void nothingIsComputedForWhoHasGivenUp() {
+    void cancelledCallIsNotComputed() {
         Context.CancellableContext call = Context.current().withCancellation();
         call.cancel(null);
         Context before = call.attach();

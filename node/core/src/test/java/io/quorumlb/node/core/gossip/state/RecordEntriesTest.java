@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("slow")
 class RecordEntriesTest {
     @SeededTest(100)
-    void holdsWhatASortedMapHoldsAndEarlierOnesStayAsTheyWere(long seed) {
+    void behavesLikeASortedMapAndLeavesEarlierVersionsUnchanged(long seed) {
         var random = new Random(seed);
         RecordEntries entries = RecordEntries.NONE;
         SortedMap<EntryKey, RecordEntry> model = new TreeMap<>();

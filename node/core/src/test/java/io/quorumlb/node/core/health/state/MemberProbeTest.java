@@ -26,13 +26,13 @@ class MemberProbeTest {
     }
 
     @Test
-    void theDetailIsWhatTheLastProbeWasAnswered() {
+    void detailIsTheLastProbeResult() {
         assertEquals("301", detailAfter(up("200 in 1 ms"), up("200 in 2 ms"), up("301 in 15 ms")));
         assertEquals("no answer", detailAfter(up("1"), up("2"), new ProbeResult(false, "no answer")));
     }
 
     @Test
-    void whatRestsOnSilenceSaysSoAtOnceAndNoLonger() {
+    void healthBasedOnSilenceIsFlaggedOnlyWhileItLasts() {
         String weak = Observation.WEAK + "no answer within 500 ms counts as up";
         assertEquals(weak, detailAfter(up("1"), up("2"), up(weak), up(weak)));
         assertEquals("4 bytes", detailAfter(up(weak), up(weak), up("5 bytes in 1 ms"), up("4 bytes in 1 ms")));
