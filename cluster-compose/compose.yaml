@@ -91,7 +91,7 @@ services:
     <<: *peer
     container_name: quorumlb-router
     hostname: router
-    command: [/opt/site/router]
+    command: [/opt/lab/router]
     # A real router has its own CPU. Busy nodes must not starve its BFD sessions.
     cpu_shares: 8192
     sysctls:
@@ -108,7 +108,7 @@ services:
     <<: *peer
     container_name: quorumlb-client
     hostname: client
-    command: [/opt/site/client]
+    command: [/opt/lab/client]
     sysctls: {net.ipv6.conf.all.disable_ipv6: 0, net.ipv6.conf.default.accept_ra: 0}
     networks:
       client: {ipv4_address: 10.40.0.10, ipv6_address: "fd00:40::10"}
@@ -117,7 +117,7 @@ services:
     <<: *peer
     container_name: quorumlb-be1
     hostname: be1
-    command: [/opt/site/member, p2]
+    command: [/opt/lab/member, p2]
     sysctls: *member-sysctls
     networks:
       p2: {ipv4_address: 10.20.0.2, ipv6_address: "fd00:20::2"}
@@ -125,7 +125,7 @@ services:
     <<: *peer
     container_name: quorumlb-be2
     hostname: be2
-    command: [/opt/site/member, p3]
+    command: [/opt/lab/member, p3]
     sysctls: *member-sysctls
     networks:
       p3: {ipv4_address: 10.30.0.2, ipv6_address: "fd00:30::2"}
@@ -133,7 +133,7 @@ services:
     <<: *peer
     container_name: quorumlb-be3
     hostname: be3
-    command: [/opt/site/member, p2]
+    command: [/opt/lab/member, p2]
     sysctls: *member-sysctls
     networks:
       p2: {ipv4_address: 10.20.0.3, ipv6_address: "fd00:20::3"}
@@ -141,7 +141,7 @@ services:
     <<: *peer
     container_name: quorumlb-be4
     hostname: be4
-    command: [/opt/site/member, p3]
+    command: [/opt/lab/member, p3]
     sysctls: *member-sysctls
     networks:
       p3: {ipv4_address: 10.30.0.3, ipv6_address: "fd00:30::3"}

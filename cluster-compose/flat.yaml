@@ -31,7 +31,7 @@ x-peer: &peer
 
 x-member: &member
   <<: *peer
-  command: [/opt/site/member, lan]
+  command: [/opt/lab/member, lan]
   sysctls:
     <<: *ipv6
     net.ipv4.ip_forward: 0
@@ -73,7 +73,7 @@ services:
     <<: *peer
     container_name: quorumlb-router
     hostname: router
-    command: [/opt/site/router, flat]
+    command: [/opt/lab/router, flat]
     sysctls:
       net.ipv4.ip_forward: 1
       net.ipv6.conf.all.disable_ipv6: 0
@@ -87,7 +87,7 @@ services:
     <<: *peer
     container_name: quorumlb-client
     hostname: client
-    command: [/opt/site/client, flat]
+    command: [/opt/lab/client, flat]
     sysctls: *ipv6
     networks:
       client: {ipv4_address: 10.40.0.10, ipv6_address: "fd00:40::10"}
@@ -114,7 +114,7 @@ services:
     <<: *peer
     container_name: quorumlb-be4
     hostname: be4
-    command: [/opt/site/member, routed]
+    command: [/opt/lab/member, routed]
     sysctls: *ipv6
     networks:
       p3: {ipv4_address: 10.30.0.3, ipv6_address: "fd00:30::3"}

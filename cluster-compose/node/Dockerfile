@@ -1,7 +1,9 @@
 # A node: Open vSwitch, BIRD and the controller under one supervisor. All packages are in the base image.
 FROM quorumlb/base
-COPY supervise controller healthy train certify enlarge-buffers install bird.conf.in node.yaml.in flat.yaml.in firewall.nft /opt/site/
+# /opt/site is the directory's name in released versions, which scripts may still use.
+RUN ln -s lab /opt/site
+COPY supervise controller healthy train certify enlarge-buffers install bird.conf.in node.yaml.in flat.yaml.in firewall.nft /opt/lab/
 # The last layers, so that a code change rebuilds in seconds.
 COPY quorumlb/ /opt/quorumlb/
-RUN /opt/site/install
-ENTRYPOINT ["/opt/site/supervise"]
+RUN /opt/lab/install
+ENTRYPOINT ["/opt/lab/supervise"]

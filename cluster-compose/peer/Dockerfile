@@ -1,3 +1,5 @@
 # One image for the router, the client and the members; the compose file selects the script. All packages are in the base image.
 FROM quorumlb/base
-COPY router client member member.py connect hold who-has no-offload router.conf /opt/site/
+# /opt/site is the directory's name in released versions, which scripts may still use.
+RUN ln -s lab /opt/site
+COPY router client member member.py connect hold who-has no-offload router.conf /opt/lab/

@@ -109,7 +109,7 @@ class Keepalived:
 
     def prepare(self, on_leader: bool) -> str:
         for host in self.hosts:
-            on(host, "bash", "-c", "[[ -e /run/keepalived.pid ]] || keepalived -f /opt/site/keepalived.conf")
+            on(host, "bash", "-c", "[[ -e /run/keepalived.pid ]] || keepalived -f /opt/lab/keepalived.conf")
         wait_until(f"one host has {self.vip}", lambda: len(self.owners()) == 1)
         time.sleep(5)  # a new owner repeats its gratuitous ARP after five seconds
         return self.owners()[0]

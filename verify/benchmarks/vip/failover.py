@@ -40,9 +40,9 @@ def measure(case: Case, first_port: int) -> None:
     target = case.balancer.target
     owner = case.balancer.prepare(on_leader=case.event == LEADER_LOST)
     link = link_of(owner)
-    hold = [*CLIENT, "/opt/site/hold", "--json", "--timeout", "5", "--target", target, "--source-ports", f"{first_port}-{first_port + HELD - 1}"]
+    hold = [*CLIENT, "/opt/lab/hold", "--json", "--timeout", "5", "--target", target, "--source-ports", f"{first_port}-{first_port + HELD - 1}"]
     # The timeout is below TCP's first retransmission, so a request cannot succeed late.
-    connect = [*CLIENT, "/opt/site/connect", "--json", "--timeout", "0.9", "--target", target, "--rate", str(RATE), "--seconds", str(TRAFFIC_SECONDS)]
+    connect = [*CLIENT, "/opt/lab/connect", "--json", "--timeout", "0.9", "--target", target, "--rate", str(RATE), "--seconds", str(TRAFFIC_SECONDS)]
     with subprocess.Popen(hold, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as held, contextlib.ExitStack() as fault:
         assert held.stdin and held.stdout
         opened = json.loads(held.stdout.readline())["answers"]

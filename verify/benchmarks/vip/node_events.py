@@ -21,7 +21,7 @@ Event = Callable[[Balancer, str], contextlib.AbstractContextManager[None]]
 def held(target: str) -> Iterator[Callable[[], int]]:
     """Opens a group of connections. The function sends a request on each and returns how many broke."""
     first = next(CLIENT_PORTS)
-    command = ["docker", "exec", "-i", "quorumlb-client", "/opt/site/hold", "--json", "--timeout", "15", "--target", target,
+    command = ["docker", "exec", "-i", "quorumlb-client", "/opt/lab/hold", "--json", "--timeout", "15", "--target", target,
                "--source-ports", f"{first}-{first + GROUP - 1}"]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as hold:
         def answers() -> dict[str, str]:

@@ -28,10 +28,10 @@ final class DisasterRecoveryIT {
         last.run("rm", "-f", "/tmp/before-recovery.backup");
         last.run("lbctl", "backup", "/tmp/before-recovery.backup");
         var alone = PollTimer.start();
-        last.run("/opt/site/controller", "stop");
+        last.run("/opt/lab/controller", "stop");
         String printed = last.run("lbnode", "recover", "--cluster", "quorumlb-site", "--lost", String.join(",", lost));
         assertTrue(printed.contains("Node n1 will start as a single-node cluster"), printed);
-        last.run("/opt/site/controller", "start");
+        last.run("/opt/lab/controller", "start");
         awaitWords(last, "CONVERGED 1/1", "lbctl", "cluster", "status");
         alone.until("every client is served", () -> {
             Traffic seen = lab.traffic("--count", "200", "--rate", "100");
@@ -47,10 +47,10 @@ final class DisasterRecoveryIT {
             // Its Raft log now belongs to another cluster identity.
             awaitWords(last, "node '%s' has a different Raft log".formatted(node), "lbctl", "doctor");
             last.run("lbctl", "node", "add", node, "--address", lab.api(node).address());
-            back.run("/opt/site/controller", "stop");
+            back.run("/opt/lab/controller", "stop");
             String reset = back.run("lbnode", "reset", "--node", node);
             assertTrue(reset.contains("will start empty"), reset);
-            back.run("/opt/site/controller", "start");
+            back.run("/opt/lab/controller", "start");
             var since = PollTimer.start();
             since.until(node + " votes", () -> votes(lab, node));
             Measurements.print("%s of before votes %s after its reset", node, Measurements.millis(since.elapsed()));

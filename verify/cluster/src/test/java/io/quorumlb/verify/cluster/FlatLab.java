@@ -77,7 +77,7 @@ final class FlatLab implements AutoCloseable {
     /** Returns the nodes that respond to an ARP request; any other responder is given by its MAC address. */
     List<String> responders(String address) {
         return container("be1")
-                .run("/opt/site/who-has", address)
+                .run("/opt/lab/who-has", address)
                 .lines()
                 .map(mac -> Lab.NODES.stream()
                         .filter(node -> mac(node).equals(mac))

@@ -168,7 +168,7 @@ final class FlatNetworkIT {
             LabScript.run("chaos/unplug-node", owner, "15");
             awaitNewOwner(owner);
         } finally {
-            host.run("/opt/site/controller", "start");
+            host.run("/opt/lab/controller", "start");
         }
     }
 

@@ -49,7 +49,7 @@ final class HeldConnections implements AutoCloseable {
                 "exec",
                 "-i",
                 "quorumlb-client",
-                "/opt/site/hold",
+                "/opt/lab/hold",
                 "--json",
                 "--timeout",
                 "120",

@@ -73,9 +73,9 @@ final class MembershipIT {
                 kill -9 $(cat /run/quorumlb/controller.pid)""");
         awaitLog(lab, "Run 'lbnode reset' here");
         awaitLog(lab, "controller exited with status 65");
-        n3.run("/opt/site/controller", "stop");
+        n3.run("/opt/lab/controller", "stop");
         n3.run("/opt/quorumlb/lbnode/bin/lbnode", "reset", "--node", "n3");
-        n3.run("/opt/site/controller", "start");
+        n3.run("/opt/lab/controller", "start");
         awaitLog(lab, "this node's Raft log is missing; run 'lbctl node replace n3'");
         assertTrue(n3.shell("curl -s http://127.0.0.1:7480/readyz")
                 .contains("not ready: waiting to be admitted to cluster"));

@@ -54,6 +54,8 @@ final class MixedVersionsIT {
             lab.recreate("released");
             NEW.forEach(node -> upgrade(lab, node, tlsSteps.getFirst()));
             assertEquals(IMAGE_OLD, lab.container(OLD).image());
+            // Both images have the lab's scripts under the current and the released path.
+            Lab.NODES.forEach(node -> lab.container(node).run("test", "/opt/lab/healthy", "-ef", "/opt/site/healthy"));
 
             writesThroughBoth(lab);
             compoundWritesThroughBoth(lab);

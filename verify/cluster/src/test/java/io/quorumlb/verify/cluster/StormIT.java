@@ -101,7 +101,7 @@ final class StormIT {
 
     private static void restartControllers(Lab lab) {
         for (String node : Lab.NODES) {
-            lab.container(node).shell("/opt/site/controller stop; /opt/site/controller start");
+            lab.container(node).shell("/opt/lab/controller stop; /opt/lab/controller start");
         }
         lab.awaitConverged(Lab.ALL);
     }

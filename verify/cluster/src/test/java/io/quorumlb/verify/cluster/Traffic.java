@@ -57,7 +57,7 @@ record Traffic(
 
     /** Opens connections to an address:port, or sends datagrams there. */
     static Traffic send(Container client, String target, String... arguments) {
-        List<String> command = new ArrayList<>(List.of("/opt/site/connect", "--json", "--target", target));
+        List<String> command = new ArrayList<>(List.of("/opt/lab/connect", "--json", "--target", target));
         command.addAll(List.of("--timeout", TIMEOUT_SECONDS));
         command.addAll(List.of(arguments));
         Container.Output output = client.exec(command.toArray(String[]::new));

@@ -127,9 +127,9 @@ public final class StepRunner {
     /** A reset leaves the node as the loss of its disk would. */
     private StepResult replace(Disruption begun) {
         try {
-            var _ = shell.runIn(node(), "/opt/site/controller stop && lbnode reset --node " + node());
+            var _ = shell.runIn(node(), "/opt/lab/controller stop && lbnode reset --node " + node());
         } finally {
-            var _ = shell.runIn(node(), "/opt/site/controller start");
+            var _ = shell.runIn(node(), "/opt/lab/controller start");
         }
         recorder.advance(begun, Phase.ACTIVE);
         var _ = stop.await(step.length());
