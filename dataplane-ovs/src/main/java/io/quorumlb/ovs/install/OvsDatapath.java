@@ -21,7 +21,7 @@ import io.quorumlb.ovs.openflow.OpenFlowConnection;
 import io.quorumlb.ovs.openflow.OpenFlowException;
 import io.quorumlb.ovs.openflow.PacketInResponse;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
-import io.quorumlb.ovs.pipeline.SlotSets;
+import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.ovs.pipeline.TrackedConnections;
 import io.quorumlb.ovs.unixctl.UnixControl;
@@ -198,7 +198,7 @@ public final class OvsDatapath implements Datapath {
             List<Flow> metered = delta.add().stream()
                     .filter(flow -> !SlotFlows.accepts(flow))
                     .toList();
-            for (Meter meter : SlotSets.meters()) {
+            for (Meter meter : Pipeline.meters()) {
                 if (metered.stream().anyMatch(flow -> flow.uses(meter))) {
                     open.putMeter(meter);
                 }

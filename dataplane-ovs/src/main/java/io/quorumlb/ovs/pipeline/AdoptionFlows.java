@@ -3,7 +3,7 @@ package io.quorumlb.ovs.pipeline;
 import static io.quorumlb.ovs.pipeline.ConnectionState.ADOPT;
 import static io.quorumlb.ovs.pipeline.ConnectionState.CLOSED;
 import static io.quorumlb.ovs.pipeline.ConnectionState.OPERATION;
-import static io.quorumlb.ovs.pipeline.ConnectionState.call;
+import static io.quorumlb.ovs.pipeline.PipelineTable.call;
 import static io.quorumlb.ovs.pipeline.ReplyEntryFlows.LISTENER;
 
 import io.quorumlb.net.IpFamily;

@@ -8,7 +8,7 @@ import static io.quorumlb.ovs.pipeline.ConnectionState.LABEL;
 import static io.quorumlb.ovs.pipeline.ConnectionState.LEARNING;
 import static io.quorumlb.ovs.pipeline.ConnectionState.MEMBER;
 import static io.quorumlb.ovs.pipeline.ConnectionState.PREVIOUS;
-import static io.quorumlb.ovs.pipeline.ConnectionState.call;
+import static io.quorumlb.ovs.pipeline.PipelineTable.call;
 
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpFamily;
@@ -83,11 +83,6 @@ final class AffinityFlows {
                     .distinct()
                     .forEach(family -> table.addRecord(pool.id(), family, affinity));
         });
-    }
-
-    /** Returns the actions with which table 10 sends a pool's packets here; none without client affinity. */
-    static List<Action> intercept(ServedPool pool) {
-        return pool.affinity().isPresent() ? List.of(FLAGS.on(INTERCEPT).set()) : List.of();
     }
 
     /**

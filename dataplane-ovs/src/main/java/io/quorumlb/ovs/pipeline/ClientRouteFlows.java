@@ -3,20 +3,12 @@ package io.quorumlb.ovs.pipeline;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
-import io.quorumlb.net.Ipv4Address;
-import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.ovs.flow.Action;
-import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
-import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
 
@@ -39,17 +31,6 @@ public final class ClientRouteFlows {
     public record Hop(Port port, MacAddress mac) {}
 
     private ClientRouteFlows() {}
-
-    /** Adds the routes to the last table of source NAT's replies. Without a router, a reply returns to the request's sender. */
-    static void addSourceNat(SwitchIntent intent, FlowList flows) {
-        for (Port port : ports(intent)) {
-            forEach(
-                    intent,
-                    port,
-                    (route, priority) ->
-                            SourceNatReplyFlows.addHop(priority, clients(route), port, route.router(), flows));
-        }
-    }
 
     /** Adds the routes to table 25. Those of a segment apply to the replies of its VIPs only, whose requests arrive there. */
     static void addNat(SwitchIntent intent, FlowList flows) {
@@ -107,55 +88,17 @@ public final class ClientRouteFlows {
                 .or(() -> nextHop(intent, client.family()));
     }
 
-    /** Returns the router that table 25 has for each prefix of a port. */
-    public static SortedMap<InterfacePrefix, MacAddress> installed(Collection<Flow> flows, int port) {
-        SortedMap<InterfacePrefix, MacAddress> routers = new TreeMap<>();
-        for (Flow flow : flows) {
-            if (flow.key().table() == PipelineTable.RETURN_EGRESS.id()
-                    && isRoute(flow)
-                    && flow.instructions().stream()
-                            .anyMatch(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
-                                    && actions.contains(new Action.Output(port)))) {
-                ReadBack.written(flow.instructions(), Field.ETH_DST)
-                        .ifPresent(mac -> prefix(flow).ifPresent(prefix -> routers.put(prefix, new MacAddress(mac))));
-            }
-        }
-        return routers;
-    }
-
     /** Returns true if a flow of the two tables belongs to a route. */
     static boolean isRoute(Flow flow) {
         return flow.key().priority() >= BASE && flow.key().priority() < BASE + 2 * DEPTHS;
     }
 
-    private static Optional<InterfacePrefix> prefix(Flow flow) {
-        Match match = flow.key().match();
-        try {
-            return match.term(Field.IPV4_DST)
-                    .map(term -> new InterfacePrefix(new Ipv4Address((int) term.value()), Long.bitCount(term.mask())))
-                    .or(() -> match.term(Field.IPV6_DST)
-                            .map(term -> new InterfacePrefix(
-                                    new Ipv6Address(term.high(), term.value()),
-                                    Long.bitCount(term.maskHigh()) + Long.bitCount(term.mask()))));
-        } catch (IllegalArgumentException _) {
-            // An IPv4-mapped address: someone has forged the flow, and it is deleted.
-            return Optional.empty();
-        }
-    }
-
-    private static Match clients(ClientRoute route) {
+    static Match clients(ClientRoute route) {
         return Headers.toNetwork(Headers.ip(route.prefix().address().family()), route.prefix());
     }
 
-    private static Collection<Port> ports(SwitchIntent intent) {
-        SortedMap<Integer, Port> ports = new TreeMap<>();
-        intent.segments().values().forEach(segment -> ports.put(segment.port().number(), segment.port()));
-        ports.put(intent.uplink().number(), intent.uplink());
-        return ports.values();
-    }
-
     /** Passes each route of a port with its priority. The order of the routes puts a prefix before those inside it. */
-    private static void forEach(SwitchIntent intent, Port port, ObjIntConsumer<ClientRoute> action) {
+    static void forEach(SwitchIntent intent, Port port, ObjIntConsumer<ClientRoute> action) {
         Deque<InterfacePrefix> enclosing = new ArrayDeque<>();
         for (ClientRoute route : intent.links().routes()) {
             if (route.port() == port.number()) {

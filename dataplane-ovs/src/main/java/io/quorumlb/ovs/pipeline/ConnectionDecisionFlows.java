@@ -17,6 +17,7 @@ import static io.quorumlb.ovs.pipeline.ConnectionState.PREVIOUS;
 import static io.quorumlb.ovs.pipeline.ConnectionState.RELEASED;
 import static io.quorumlb.ovs.pipeline.ConnectionState.UDP;
 import static io.quorumlb.ovs.pipeline.ConnectionState.write;
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
 
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.connection.CopyKind;
@@ -31,7 +32,8 @@ import java.util.stream.Stream;
 final class ConnectionDecisionFlows {
     private final FlowList flows;
 
-    private ConnectionDecisionFlows(FlowList flows) {
+    /** Creates a builder, with which another feature can add its own decisions. */
+    ConnectionDecisionFlows(FlowList flows) {
         this.flows = flows;
     }
 
@@ -61,7 +63,6 @@ final class ConnectionDecisionFlows {
         table.addPrevious(60, FLAGS.on(UDP | LEARNING).match(), establish());
         table.add(50, FLAGS.on(UDP).match(), establish());
         table.addPrevious(10, Match.of());
-        SharedPortTrackingFlows.addShared(table, flows);
     }
 
     static Action[] establish() {
@@ -101,7 +102,7 @@ final class ConnectionDecisionFlows {
     }
 
     void add(int priority, Match match, Action... actions) {
-        Instruction next = Pipeline.goTo(PipelineTable.COMPARISON);
+        Instruction next = goTo(PipelineTable.COMPARISON);
         flows.add(
                 PipelineTable.DECISION,
                 priority,

@@ -8,7 +8,8 @@ import static io.quorumlb.ovs.pipeline.ConnectionState.MEMBER;
 import static io.quorumlb.ovs.pipeline.ConnectionState.OWNER;
 import static io.quorumlb.ovs.pipeline.ConnectionState.RELEASED;
 import static io.quorumlb.ovs.pipeline.ConnectionState.UDP;
-import static io.quorumlb.ovs.pipeline.ConnectionState.call;
+import static io.quorumlb.ovs.pipeline.PipelineTable.call;
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
 
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
@@ -31,7 +32,7 @@ final class ConnectionLookupFlows {
         long cookie = ConnectionState.sharedCookie();
         Instruction untracked = Instruction.ApplyActions.of(call(PipelineTable.MEMBER));
         flows.add(PipelineTable.POOL, 10, Match.of(), cookie, untracked);
-        flows.add(PipelineTable.LOOKUP, 200, FLAGS.on(RELEASED).match(), cookie, Pipeline.goTo(PipelineTable.DECISION));
+        flows.add(PipelineTable.LOOKUP, 200, FLAGS.on(RELEASED).match(), cookie, goTo(PipelineTable.DECISION));
         flows.add(PipelineTable.LOOKUP, 10, Match.of(), cookie, untracked);
         for (IpFamily family : IpFamily.values()) {
             for (Protocol protocol : Protocol.values()) {
@@ -52,9 +53,9 @@ final class ConnectionLookupFlows {
                     200,
                     TcpFlags.syn(family).with(Field.CT_MARK, CLOSED, CLOSED),
                     cookie,
-                    Pipeline.goTo(PipelineTable.DECISION));
+                    goTo(PipelineTable.DECISION));
         }
-        flows.add(PipelineTable.ENTRY, 10, Match.of(), cookie, Pipeline.goTo(PipelineTable.DECISION));
+        flows.add(PipelineTable.ENTRY, 10, Match.of(), cookie, goTo(PipelineTable.DECISION));
     }
 
     /** Adds the flows that label a pool's new entries and accept its existing ones. */
@@ -68,7 +69,7 @@ final class ConnectionLookupFlows {
                 cookie,
                 Instruction.ApplyActions.of(
                         Action.SetField.wide(LABEL, 0, label), new Action.Move(Field.REG3, 0, LABEL, 0, Short.SIZE)),
-                Pipeline.goTo(PipelineTable.LOOKUP));
+                goTo(PipelineTable.LOOKUP));
         // A UDP entry needs no epoch, because it expires soon after its last packet.
         accept(FLAGS.on(UDP).match().with(Field.CT_LABEL, label, POOL_BITS), cookie, flows);
         Match tcp = epoch != 0
@@ -86,6 +87,6 @@ final class ConnectionLookupFlows {
                 entries,
                 cookie,
                 new Instruction.ApplyActions(actions),
-                Pipeline.goTo(PipelineTable.DECISION));
+                goTo(PipelineTable.DECISION));
     }
 }

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
+
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.flow.Action;
@@ -105,7 +107,7 @@ public final class ConnectionRateFlows {
     }
 
     private void pass(int priority, Match match, Action... actions) {
-        add(priority, match, Instruction.ApplyActions.of(actions), Pipeline.goTo(PipelineTable.SLOT_FUNCTION));
+        add(priority, match, Instruction.ApplyActions.of(actions), goTo(PipelineTable.SLOT_FUNCTION));
     }
 
     private void add(int priority, Match match, Instruction... instructions) {

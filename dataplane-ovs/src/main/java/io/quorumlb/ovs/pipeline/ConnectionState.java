@@ -180,11 +180,6 @@ final class ConnectionState {
         return new Action.Move(from, ConnectionEntry.MEMBER_BITS, to, ConnectionEntry.MEMBER_BITS, Byte.SIZE);
     }
 
-    /** Returns the action that runs a table's flow and then continues with the next action. */
-    static Action call(PipelineTable table) {
-        return new Action.Resubmit(table.id());
-    }
-
     /** Returns the cookie of a flow that all pools share. */
     static long sharedCookie() {
         return Cookie.of(Cookie.Kind.CONNECTION, 0, 0);

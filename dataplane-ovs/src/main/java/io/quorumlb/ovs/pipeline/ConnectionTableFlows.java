@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.EnumSet;
@@ -13,18 +14,15 @@ final class ConnectionTableFlows {
     private ConnectionTableFlows() {}
 
     /** Adds the flows that all pools share. They accept copies even for pools that this node does not track yet. */
-    static void addShared(SwitchIntent intent, FlowList flows) {
-        intent.replication().ifPresent(replication -> {
-            TABLES.forEach(flows::addMiss);
-            RouteFlows.addShared(flows);
-            ConnectionLookupFlows.addShared(intent, flows);
-            ConnectionDecisionFlows.addShared(intent, replication, flows);
-            DiversionFlows.addShared(flows);
-            ErrorMemberFlows.addShared(flows);
-            ConnectionWriteFlows.addShared(intent, flows);
-            CopyFlows.addShared(intent, replication, flows);
-            AffinityFlows.addShared(intent, replication, flows);
-        });
+    static void addShared(SwitchIntent intent, Replication replication, FlowList flows) {
+        TABLES.forEach(flows::addMiss);
+        RouteFlows.addShared(flows);
+        ConnectionLookupFlows.addShared(intent, flows);
+        ConnectionDecisionFlows.addShared(intent, replication, flows);
+        DiversionFlows.addShared(flows);
+        ErrorMemberFlows.addShared(flows);
+        ConnectionWriteFlows.addShared(intent, flows);
+        CopyFlows.addShared(intent, replication, flows);
     }
 
     /** Adds a pool's flows while it is in a handover, has a shared member port, or tracks UDP flows at all times. */

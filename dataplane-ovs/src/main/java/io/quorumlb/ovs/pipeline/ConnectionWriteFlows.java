@@ -6,7 +6,7 @@ import static io.quorumlb.ovs.pipeline.ConnectionState.OPEN;
 import static io.quorumlb.ovs.pipeline.ConnectionState.OPERATION;
 import static io.quorumlb.ovs.pipeline.ConnectionState.REPLACE;
 import static io.quorumlb.ovs.pipeline.ConnectionState.WRITE;
-import static io.quorumlb.ovs.pipeline.ConnectionState.call;
+import static io.quorumlb.ovs.pipeline.PipelineTable.call;
 
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;

@@ -15,8 +15,9 @@ import static io.quorumlb.ovs.pipeline.ConnectionState.MARK_FLAGS;
 import static io.quorumlb.ovs.pipeline.ConnectionState.MEMBER;
 import static io.quorumlb.ovs.pipeline.ConnectionState.OPERATION;
 import static io.quorumlb.ovs.pipeline.ConnectionState.REPLACE;
-import static io.quorumlb.ovs.pipeline.ConnectionState.call;
 import static io.quorumlb.ovs.pipeline.ConnectionState.write;
+import static io.quorumlb.ovs.pipeline.PipelineTable.call;
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
 
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
@@ -120,7 +121,7 @@ final class CopyFlows {
         Match nsh = Match.of().with(Field.ETH_TYPE, ETH_TYPE_NSH);
         Match tagged = nsh.with(Field.NSH_C1, replication.tag() >>> Integer.SIZE)
                 .with(Field.NSH_C2, replication.tag() & Field.NSH_C2.fullMask());
-        Instruction receive = Pipeline.goTo(PipelineTable.RECEIVE_COPY);
+        Instruction receive = goTo(PipelineTable.RECEIVE_COPY);
         for (Replication.Peer peer : replication.senders()) {
             flows.add(
                     PipelineTable.INGRESS,

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
+
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
@@ -11,7 +13,7 @@ import java.util.List;
  * The flows of {@code direct} pools. A request keeps its addresses and ports, so only its MAC addresses and TTL change.
  * The member has the VIP and replies to the client itself.
  */
-final class DirectFlows implements ForwardingFlows {
+final class DirectFlows {
     private static final int MEMBER = 100;
 
     /** Above the flow that sends ICMP errors to the controller: a member's errors need no translation either. */
@@ -26,8 +28,7 @@ final class DirectFlows implements ForwardingFlows {
     }
 
     /** Routes the replies of members whose default route is a gateway address, as it is if they serve {@code nat} too. */
-    @Override
-    public void addShared() {
+    void addShared() {
         List<Port> dedicated = intent.segments().values().stream()
                 .map(SegmentPort::port)
                 .filter(port -> !port.shared())
@@ -40,14 +41,13 @@ final class DirectFlows implements ForwardingFlows {
                         ROUTED_REPLY,
                         fromVip.with(Field.IN_PORT, port.number()),
                         Cookie.of(Cookie.Kind.DIRECT_REPLY, 0, 0),
-                        Pipeline.goTo(PipelineTable.RETURN_EGRESS)));
+                        goTo(PipelineTable.RETURN_EGRESS)));
             }
         }
     }
 
     /** Adds one flow per listener and member. It changes nothing, and counts the member's packets. */
-    @Override
-    public void addPool(ServedPool pool, List<ServedListener> listeners) {
+    void addPool(ServedPool pool, List<ServedListener> listeners) {
         for (ServedMember member : pool.members()) {
             if (intent.segments().containsKey(member.segment())) {
                 listeners.forEach(listener -> flows.add(
@@ -55,7 +55,7 @@ final class DirectFlows implements ForwardingFlows {
                         MEMBER,
                         Match.of().with(Field.REG2, member.id()).with(Field.REG3, listener.id()),
                         Cookie.of(Cookie.Kind.MEMBER, pool.id(), member.id()),
-                        Pipeline.goTo(PipelineTable.TTL)));
+                        goTo(PipelineTable.TTL)));
             }
         }
     }

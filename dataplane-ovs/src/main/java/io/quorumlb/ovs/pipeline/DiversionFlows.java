@@ -19,7 +19,8 @@ import static io.quorumlb.ovs.pipeline.ConnectionState.PREVIOUS;
 import static io.quorumlb.ovs.pipeline.ConnectionState.RELEASED;
 import static io.quorumlb.ovs.pipeline.ConnectionState.UDP;
 import static io.quorumlb.ovs.pipeline.ConnectionState.WRITE;
-import static io.quorumlb.ovs.pipeline.ConnectionState.call;
+import static io.quorumlb.ovs.pipeline.PipelineTable.call;
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
 
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.PoolTracking;
@@ -42,7 +43,7 @@ final class DiversionFlows {
 
     static void addShared(FlowList flows) {
         long cookie = ConnectionState.sharedCookie();
-        Instruction next = Pipeline.goTo(PipelineTable.DIVERSION);
+        Instruction next = goTo(PipelineTable.DIVERSION);
         // OpenFlow cannot compare two registers, so each bit in which they can differ has two flows.
         for (int position = 0; position < ConnectionEntry.MEMBER_BITS; position++) {
             long bit = 1L << position;

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
+
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
@@ -43,7 +45,7 @@ final class EgressFlows {
                 continue;
             }
             if (pool.forwarding() == Forwarding.TUNNEL) {
-                TunnelFlows.addEgress(intent, pool, member, flows);
+                // The mode adds a flow that leads into the tunnel.
                 continue;
             }
             Port port = segment.port();
@@ -69,7 +71,7 @@ final class EgressFlows {
                     Headers.ip(family),
                     Cookie.of(Cookie.Kind.EGRESS, 0, 0),
                     Instruction.ApplyActions.of(new Action.DecTtl()),
-                    Pipeline.goTo(PipelineTable.EGRESS));
+                    goTo(PipelineTable.EGRESS));
             addReturn(intent, family, flows);
         }
         ClientRouteFlows.addNat(intent, flows);

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.ConntrackState.RELATED;
+
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
@@ -15,8 +17,6 @@ import java.util.List;
 public final class ErrorMemberFlows {
     /** The register that holds the entry's member in the packet-in. */
     public static final Field MEMBER = ConnectionState.MEMBER;
-
-    private static final int RELATED = 0x04;
 
     private ErrorMemberFlows() {}
 

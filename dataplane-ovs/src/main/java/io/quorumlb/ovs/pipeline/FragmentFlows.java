@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
+
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -32,7 +34,7 @@ public final class FragmentFlows {
     static final Meter REPLIES = new Meter(0x5181, 2000, 200);
     static final Meter RELAYED = new Meter(0x5182, 2000, 200);
 
-    private static final RegisterFlags REASSEMBLED = SourceNatState.PATH.on(SourceNatState.REASSEMBLED);
+    private static final RegisterFlags REASSEMBLED = Registers.PATH.on(Registers.REASSEMBLED);
     private static final Action TO_CONTROLLER = new Action.Controller(0xffff);
     private static final int LATER_FRAGMENT = 3;
 
@@ -41,7 +43,7 @@ public final class FragmentFlows {
 
     /** The registers that the egress tables and a connection's copy read. */
     private static final List<Field> EGRESS_REGISTERS =
-            List.of(Field.REG2, Field.REG3, ConnectionState.OPERATION.register(), SourceNatState.OUT_PORT);
+            List.of(Field.REG2, Field.REG3, ConnectionState.OPERATION.register(), Registers.OUT_PORT);
 
     /** These carry a copy's label through the controller, which decodes only 32-bit registers from a packet-in. */
     private static final List<Field> LABEL_WORDS = List.of(Field.REG0, Field.REG1, Field.REG4, Field.REG5);
@@ -90,7 +92,7 @@ public final class FragmentFlows {
                         933,
                         Headers.from(fragments(port, vip), vip),
                         Cookie.of(Cookie.Kind.DIRECT_REPLY, 0, 0),
-                        Pipeline.goTo(PipelineTable.RETURN_EGRESS)));
+                        goTo(PipelineTable.RETURN_EGRESS)));
             }
         });
     }
@@ -174,7 +176,7 @@ public final class FragmentFlows {
 
     /** Returns true if a client's packet belongs to a listener that forwards fragments. */
     public static boolean accepts(SwitchIntent intent, Tuple request) {
-        return PathPrediction.listener(intent, request)
+        return ListenerSelection.of(intent, request)
                 .filter(listener -> intent.fragments().contains(listener.id()))
                 .isPresent();
     }

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
+
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
@@ -117,8 +119,8 @@ final class IngressFlows {
                 ICMP,
                 Headers.to(icmpToNode(port, vip.family()), vip),
                 COOKIE,
-                Pipeline.goTo(PipelineTable.ECHO));
-        flows.add(PipelineTable.INGRESS, VIP, toVip, COOKIE, Pipeline.goTo(PipelineTable.LISTENER));
+                goTo(PipelineTable.ECHO));
+        flows.add(PipelineTable.INGRESS, VIP, toVip, COOKIE, goTo(PipelineTable.LISTENER));
     }
 
     /** Returns true for the flow that passes a VIP's packets to its listeners. */
@@ -160,10 +162,9 @@ final class IngressFlows {
             }
             addVip(port, vip);
         });
-        YieldFlows.add(segment, flows);
         for (IpFamily family : IpFamily.values()) {
             dropFragments(toNode(port, family));
-            flows.add(PipelineTable.INGRESS, REPLY, toNode(port, family), COOKIE, Pipeline.goTo(PipelineTable.UN_DNAT));
+            flows.add(PipelineTable.INGRESS, REPLY, toNode(port, family), COOKIE, goTo(PipelineTable.UN_DNAT));
         }
     }
 

@@ -1,5 +1,13 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.ConnectionState.FLAGS;
+import static io.quorumlb.ovs.pipeline.ConnectionState.INTERCEPT;
+import static io.quorumlb.ovs.pipeline.ConnectionState.LISTENER_LEARNING;
+import static io.quorumlb.ovs.pipeline.ConnectionState.PREVIOUS_WAY;
+import static io.quorumlb.ovs.pipeline.ConnectionState.REMEMBER;
+import static io.quorumlb.ovs.pipeline.ConnectionState.SHARED_PORT;
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
+
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -16,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ObjIntConsumer;
@@ -75,7 +84,7 @@ final class ListenerFlows {
                                 .orElse(match),
                         Cookie.of(Cookie.Kind.LISTENER, listener.poolId(), listener.id()),
                         instructions));
-        if (RouteFlows.takesPreviousWay(intent, listener)) {
+        if (intent.takesPreviousWay(listener)) {
             int slots = SlotSets.activeSet(intent, listener);
             RouteFlows.addCurrentWay(listener, slots, nextTable(listener, slots), flows);
         }
@@ -86,18 +95,32 @@ final class ListenerFlows {
 
     private static Instruction[] instructions(SwitchIntent intent, ServedListener listener) {
         int slots = SlotSets.activeSet(intent, listener);
-        PipelineTable next = RouteFlows.takesPreviousWay(intent, listener)
-                ? PipelineTable.SLOT_FUNCTION
-                : nextTable(listener, slots);
+        PipelineTable next =
+                intent.takesPreviousWay(listener) ? PipelineTable.SLOT_FUNCTION : nextTable(listener, slots);
         List<Action> actions = new ArrayList<>(
                 List.of(new Action.SetField(Field.REG0, slots), new Action.SetField(Field.REG3, listener.id())));
-        RouteFlows.listenerFlags(intent, listener).ifPresent(actions::add);
+        flags(intent, listener).ifPresent(actions::add);
         if (intent.forwardingOf(listener) != Forwarding.SOURCE_NAT) {
-            return new Instruction[] {new Instruction.ApplyActions(actions), Pipeline.goTo(next)};
+            return new Instruction[] {new Instruction.ApplyActions(actions), goTo(next)};
         }
         actions.addAll(AffinityFlows.refresh(intent, slots));
         actions.addAll(SourceNatFlows.lookUp(intent, next));
         return new Instruction[] {new Instruction.ApplyActions(actions)};
+    }
+
+    /** Returns the flags that a listener's flow sets; empty if it needs none. */
+    static Optional<Action> flags(SwitchIntent intent, ServedListener listener) {
+        long shared = SharedPortTrackingFlows.alwaysTracked(intent, listener) ? INTERCEPT | SHARED_PORT : 0;
+        if (intent.takesPreviousWay(listener)) {
+            boolean learning = listener.handover().orElseThrow().learning() && !listener.remembered();
+            return Optional.of(FLAGS.on(INTERCEPT | PREVIOUS_WAY | shared | (learning ? LISTENER_LEARNING : 0))
+                    .set());
+        }
+        boolean remembers = listener.remembered()
+                && intent.replication().isPresent()
+                && intent.forwardingOf(listener) != Forwarding.SOURCE_NAT;
+        long flags = shared | (remembers ? INTERCEPT | REMEMBER : 0);
+        return flags == 0 ? Optional.empty() : Optional.of(FLAGS.on(flags).set());
     }
 
     /** Visits the matches for a listener's packets, with their priority. */

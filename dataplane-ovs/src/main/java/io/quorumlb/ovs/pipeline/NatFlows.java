@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The flows of {@code nat} pools. Translation is stateless in both directions, so any node can forward any packet. */
-final class NatFlows implements ForwardingFlows {
+final class NatFlows {
     private final SwitchIntent intent;
     private final FlowList flows;
 
@@ -23,8 +23,7 @@ final class NatFlows implements ForwardingFlows {
     }
 
     /** Adds the flows that drop replies without ports. */
-    @Override
-    public void addShared() {
+    void addShared() {
         for (IpFamily family : IpFamily.values()) {
             for (Protocol transport : Protocol.values()) {
                 flows.add(
@@ -36,8 +35,8 @@ final class NatFlows implements ForwardingFlows {
         }
     }
 
-    @Override
-    public void addPool(ServedPool pool, List<ServedListener> listeners) {
+    /** Adds the flows between a pool's members and the listeners that reach it. */
+    void addPool(ServedPool pool, List<ServedListener> listeners) {
         SortedMap<Integer, SharedPorts> byPort = new TreeMap<>();
         SortedMap<Integer, Set<ReplySource>> covered = new TreeMap<>();
         listeners.stream()

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
+
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
@@ -123,7 +125,7 @@ final class NatMemberFlows {
                 match.with(Field.REG3, listener.id()).with(Field.REG2, member.id()),
                 Cookie.of(Cookie.Kind.MEMBER, poolId, member.id()),
                 new Instruction.ApplyActions(all),
-                Pipeline.goTo(stateless ? PipelineTable.TTL : PipelineTable.ASKED_VIP));
+                goTo(stateless ? PipelineTable.TTL : PipelineTable.ASKED_VIP));
     }
 
     private Protocol transport() {
@@ -149,6 +151,6 @@ final class NatMemberFlows {
                 replies,
                 Cookie.of(Cookie.Kind.UN_DNAT, poolId, member.id()),
                 Instruction.ApplyActions.of(actions),
-                Pipeline.goTo(PipelineTable.RETURN_EGRESS));
+                goTo(PipelineTable.RETURN_EGRESS));
     }
 }

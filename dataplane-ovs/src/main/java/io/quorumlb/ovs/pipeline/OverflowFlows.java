@@ -117,13 +117,6 @@ final class OverflowFlows {
                         new Action.Resubmit(PipelineTable.INGRESS.id())));
     }
 
-    /** Returns the tunnel port on which a VIP's overflow arrives, if it accepts any. */
-    static Optional<Integer> portOf(SwitchIntent intent, IpAddress vip) {
-        return intent.tunnels()
-                .flatMap(tunnels -> Optional.ofNullable(tunnels.accepted().get(vip))
-                        .map(senders -> tunnels.ports().get(senders.type())));
-    }
-
     /** Adds the flows that a tunnel pool needs if it is the listener's fallback. */
     static void addFallback(SwitchIntent intent, ServedPool pool, ServedListener listener, FlowList flows) {
         if (intent.tunnels()

@@ -2,16 +2,12 @@ package io.quorumlb.ovs.pipeline;
 
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.Forwarding;
-import io.quorumlb.net.IpFamily;
-import io.quorumlb.net.PortRange;
-import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedSet;
@@ -19,14 +15,12 @@ import java.util.TreeSet;
 
 /** Predicts the path of a client's packet from the slot formula and the intent's tables. */
 final class PathPrediction {
-    private static final int ICMP = 1;
-    private static final int ICMPV6 = 58;
 
     private PathPrediction() {}
 
     /** @param traced the member that the switch chose, which only matters with client affinity */
     static PacketPath of(SwitchIntent intent, Tuple tuple, OptionalInt traced) {
-        return listener(intent, tuple)
+        return ListenerSelection.of(intent, tuple)
                 .map(listener -> of(intent, listener, tuple, traced))
                 .orElseGet(() -> dropped(OptionalInt.empty(), OptionalInt.empty(), "no listener matches the packet"));
     }
@@ -34,17 +28,11 @@ final class PathPrediction {
     /** Returns the members that a connection can have if it has no entry in the connection table. */
     static SortedSet<Integer> candidates(SwitchIntent intent, Tuple tuple) {
         SortedSet<Integer> members = new TreeSet<>();
-        listener(intent, tuple)
+        ListenerSelection.of(intent, tuple)
                 .map(listener -> SlotChoice.of(intent, listener, tuple))
                 .ifPresent(choice -> Collections.addAll(members, choice.owner(), choice.previous()));
         members.remove(SlotTable.NO_OWNER);
         return members;
-    }
-
-    static Optional<ServedListener> listener(SwitchIntent intent, Tuple tuple) {
-        return intent.listeners().stream()
-                .filter(listener -> matches(listener, tuple))
-                .min(Comparator.comparingInt(listener -> width(listener.traffic())));
     }
 
     private static PacketPath of(SwitchIntent intent, ServedListener listener, Tuple tuple, OptionalInt traced) {
@@ -109,7 +97,7 @@ final class PathPrediction {
                         .flatMap(ServedPool::slotTracking)
                         .isPresent()
                 && (choice.previous() != SlotTable.NO_OWNER
-                        || RouteFlows.listenerFlags(intent, listener).isPresent());
+                        || ListenerFlows.flags(intent, listener).isPresent());
     }
 
     private static boolean keepsUdp(SwitchIntent intent, ServedListener listener, int member) {
@@ -174,38 +162,5 @@ final class PathPrediction {
                 Optional.empty(),
                 reason,
                 PacketPath.Source.PREDICTED);
-    }
-
-    private static boolean matches(ServedListener listener, Tuple tuple) {
-        if (!listener.vip().equals(tuple.destination()) || isNeverForwarded(tuple)) {
-            return false;
-        }
-        return switch (listener.traffic()) {
-            case Traffic.Ports(var transport, PortRange(int first, int last), var _) ->
-                transport.number() == tuple.protocol()
-                        && first <= tuple.destinationPort()
-                        && tuple.destinationPort() <= last;
-            case Traffic.AllPorts(var transport) -> transport.number() == tuple.protocol();
-            case Traffic.Everything() -> true;
-        };
-    }
-
-    /** Port 0 is malformed, and the node handles ICMP itself. */
-    private static boolean isNeverForwarded(Tuple tuple) {
-        return switch (tuple.protocol()) {
-            case Tuple.TCP, Tuple.UDP -> tuple.destinationPort() == 0;
-            case ICMP -> tuple.destination().family() == IpFamily.IPV4;
-            case ICMPV6 -> tuple.destination().family() == IpFamily.IPV6;
-            default -> false;
-        };
-    }
-
-    /** Returns the width of a listener's match. The narrowest listener wins. */
-    static int width(Traffic traffic) {
-        return switch (traffic) {
-            case Traffic.Ports ports -> ports.ports().last() - ports.ports().first();
-            case Traffic.AllPorts _ -> PortRange.PORT_MAX;
-            case Traffic.Everything _ -> PortRange.PORT_MAX + 1;
-        };
     }
 }

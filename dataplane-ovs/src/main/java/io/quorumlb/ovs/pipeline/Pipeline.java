@@ -3,8 +3,7 @@ package io.quorumlb.ovs.pipeline;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowSet;
-import io.quorumlb.ovs.flow.Instruction;
-import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import java.util.ArrayList;
@@ -87,6 +86,7 @@ public final class Pipeline {
         BASE_TABLES.forEach(pipeline.flows::addMiss);
         VlanFlows.add(intent, pipeline.flows);
         IngressFlows.add(intent, pipeline.flows);
+        intent.segments().values().forEach(segment -> YieldFlows.add(segment, pipeline.flows));
         NeighbourAnnouncementFlows.add(intent, pipeline.flows);
         ResponderFlows.addShared(pipeline.flows);
         SegmentClientFlows.addIngress(intent, pipeline.flows);
@@ -96,10 +96,14 @@ public final class Pipeline {
         SourceFilterFlows.addShared(intent.filters(), pipeline.flows);
         FragmentFlows.add(intent, pipeline.flows);
         SlotMarkFlows.addShared(intent, pipeline.flows);
-        pipeline.addUnusedTable();
-        ConnectionTableFlows.addShared(intent, pipeline.flows);
+        SlotSets.addShared(pipeline.flows);
+        intent.replication().ifPresent(replication -> {
+            ConnectionTableFlows.addShared(intent, replication, pipeline.flows);
+            SharedPortTrackingFlows.addShared(pipeline.flows);
+            AffinityFlows.addShared(intent, replication, pipeline.flows);
+        });
         SortedSet<Forwarding> modes = modes(intent);
-        modes.forEach(mode -> pipeline.flowsOf(mode).addShared());
+        modes.forEach(mode -> pipeline.flowsOf(mode).shared().run());
         // A switch with only nat pools keeps the released flows.
         if (modes.size() > 1 || intent.tunnels().isPresent()) {
             SourceNatReplyFlows.addRelays(intent, pipeline.flows);
@@ -109,12 +113,12 @@ public final class Pipeline {
         // One pool with a shared member port brings the tables for all of them into use.
         for (ServedPool pool : intent.pools()) {
             if (!selected.test(pool.id())
-                    && !pipeline.flows.uses(PipelineTable.ANSWERING_VIP)
+                    && !SharedPortFlows.inUse(pipeline.flows)
                     && SharedPorts.exist(pool, pipeline.listenersOf(pool))) {
                 pipeline.addPool(pool);
             }
         }
-        pipeline.addSharedPorts();
+        SharedPortFlows.addShared(intent, pipeline.flows);
         EgressFlows.addShared(intent, pipeline.flows);
         return pipeline.flows;
     }
@@ -163,6 +167,22 @@ public final class Pipeline {
         return sameEnvironment ? PoolDifference.between(before, after) : Optional.empty();
     }
 
+    /** Returns all meters that our flows may use, except those of the listeners' connection rates. */
+    public static List<Meter> meters() {
+        return List.of(
+                SlotSets.REJECT_METER,
+                SourceNatFlows.RELEASE_METER,
+                TunnelFlows.METER,
+                CopyFlows.METER,
+                CopyFlows.SYN_METER,
+                FragmentFlows.REQUESTS,
+                FragmentFlows.REPLIES,
+                FragmentFlows.RELAYED,
+                AffinityFlows.METER,
+                ResponderFlows.ERROR_METER,
+                ResponderFlows.SOLICITATION_METER);
+    }
+
     /** Returns the flows that carry the node's local traffic, such as probes, on one port. */
     public static List<Flow> localTraffic(Port port) {
         return IngressFlows.localFlows(port);
@@ -180,29 +200,6 @@ public final class Pipeline {
         return modes.computeIfAbsent(mode, _ -> ForwardingFlows.of(mode, intent, flows));
     }
 
-    /** Every released switch has this flow. It stays so that an upgrade of the controller changes no flow. */
-    private void addUnusedTable() {
-        flows.add(
-                PipelineTable.HANDOVER,
-                10,
-                Match.of(),
-                Cookie.of(Cookie.Kind.HANDOVER, 0, 0),
-                goTo(PipelineTable.MEMBER));
-    }
-
-    private void addSharedPorts() {
-        if (flows.uses(PipelineTable.ANSWERING_VIP)) {
-            if (intent.replication().isEmpty()) {
-                throw new IllegalArgumentException("listeners share a member port, which needs the connection table");
-            }
-            flows.addMiss(PipelineTable.ASKED_VIP);
-            flows.addMiss(PipelineTable.ANSWERING_VIP);
-            ReplyEntryFlows.addShared(intent, flows);
-            ReplyListenerFlows.addShared(intent, flows);
-            AdoptionFlows.addShared(intent.zones(), flows);
-        }
-    }
-
     private void addPool(ServedPool pool) {
         List<ServedListener> listeners = listenersOf(pool);
         listeners.forEach(listener -> SlotFunctions.add(intent, pool, listener, flows));
@@ -210,12 +207,8 @@ public final class Pipeline {
         SlotSets.add(pool, listeners, flows);
         ConnectionTableFlows.addPool(intent, pool, listeners, flows);
         AffinityFlows.addPool(intent, pool, listeners, flows);
-        flowsOf(pool.forwarding()).addPool(pool, listeners);
+        flowsOf(pool.forwarding()).ofPool().accept(pool, listeners);
         EgressFlows.addMembers(intent, pool, flows);
         flows.add(GenerationMarker.flow(pool));
-    }
-
-    static Instruction goTo(PipelineTable table) {
-        return new Instruction.GotoTable(table.id());
     }
 }

@@ -1,6 +1,8 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.PrefixFlows;
 
 /**
@@ -166,5 +168,15 @@ public enum PipelineTable {
     /** Returns the OpenFlow table number. */
     public int id() {
         return id;
+    }
+
+    /** Returns the instruction that continues in a table with a higher number. */
+    static Instruction goTo(PipelineTable table) {
+        return new Instruction.GotoTable(table.id);
+    }
+
+    /** Returns the action that runs a table's flow and then continues with the next action. */
+    static Action call(PipelineTable table) {
+        return new Action.Resubmit(table.id);
     }
 }

@@ -2,7 +2,10 @@ package io.quorumlb.ovs.pipeline;
 
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotTable;
+import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
@@ -218,7 +221,38 @@ public final class ReadBack {
         return destinationMacs(
                 flows,
                 flow -> flow.key().table() == PipelineTable.CLIENT_HOP.id()
-                        && matched(flow, SourceNatState.OUT_PORT).equals(OptionalInt.of(port)));
+                        && matched(flow, Registers.OUT_PORT).equals(OptionalInt.of(port)));
+    }
+
+    /** Returns the router that table 25 has for each prefix of a port. */
+    public static SortedMap<InterfacePrefix, MacAddress> routeMacs(Collection<Flow> flows, int port) {
+        SortedMap<InterfacePrefix, MacAddress> routers = new TreeMap<>();
+        for (Flow flow : flows) {
+            if (flow.key().table() == PipelineTable.RETURN_EGRESS.id()
+                    && ClientRouteFlows.isRoute(flow)
+                    && flow.instructions().stream()
+                            .anyMatch(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
+                                    && actions.contains(new Action.Output(port)))) {
+                written(flow.instructions(), Field.ETH_DST)
+                        .ifPresent(mac -> prefix(flow).ifPresent(prefix -> routers.put(prefix, new MacAddress(mac))));
+            }
+        }
+        return routers;
+    }
+
+    private static Optional<InterfacePrefix> prefix(Flow flow) {
+        Match match = flow.key().match();
+        try {
+            return match.term(Field.IPV4_DST)
+                    .map(term -> new InterfacePrefix(new Ipv4Address((int) term.value()), Long.bitCount(term.mask())))
+                    .or(() -> match.term(Field.IPV6_DST)
+                            .map(term -> new InterfacePrefix(
+                                    new Ipv6Address(term.high(), term.value()),
+                                    Long.bitCount(term.maskHigh()) + Long.bitCount(term.mask()))));
+        } catch (IllegalArgumentException _) {
+            // An IPv4-mapped address: someone has forged the flow, and it is deleted.
+            return Optional.empty();
+        }
     }
 
     private static OptionalInt matched(Flow flow, Field field) {
@@ -240,7 +274,7 @@ public final class ReadBack {
         return forwards ? (int) written(instructions, Field.REG2).orElse(SlotTable.NO_OWNER) : SlotTable.NO_OWNER;
     }
 
-    static OptionalLong written(List<Instruction> instructions, Field field) {
+    private static OptionalLong written(List<Instruction> instructions, Field field) {
         for (Instruction instruction : instructions) {
             if (instruction instanceof Instruction.ApplyActions(List<Action> actions)) {
                 for (Action action : actions) {

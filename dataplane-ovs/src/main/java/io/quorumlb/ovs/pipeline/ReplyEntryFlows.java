@@ -12,7 +12,9 @@ import static io.quorumlb.ovs.pipeline.ConnectionState.MEMBER;
 import static io.quorumlb.ovs.pipeline.ConnectionState.OPERATION;
 import static io.quorumlb.ovs.pipeline.ConnectionState.REPEATED;
 import static io.quorumlb.ovs.pipeline.ConnectionState.REPLACE;
-import static io.quorumlb.ovs.pipeline.ConnectionState.call;
+import static io.quorumlb.ovs.pipeline.ConntrackState.TRACKED;
+import static io.quorumlb.ovs.pipeline.PipelineTable.call;
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
 
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.PortRange;
@@ -41,7 +43,6 @@ final class ReplyEntryFlows {
     static final long LISTENER = (1 << LISTENER_BITS) - 1;
 
     private static final long COOKIE = Cookie.of(Cookie.Kind.SHARED_PORT, 0, 0);
-    private static final int TRACKED = 0x20;
 
     private ReplyEntryFlows() {}
 
@@ -82,7 +83,7 @@ final class ReplyEntryFlows {
             addRefresh(TcpFlags.plainAck(family), zones, flows);
             addRefresh(Headers.transport(family, Protocol.UDP), zones, flows);
         }
-        flows.add(PipelineTable.ASKED_VIP, 10, Match.of(), COOKIE, Pipeline.goTo(PipelineTable.TTL));
+        flows.add(PipelineTable.ASKED_VIP, 10, Match.of(), COOKIE, goTo(PipelineTable.TTL));
     }
 
     /** A restored closed entry refreshes or creates its reply entry, but never takes one from another listener. */
@@ -124,7 +125,7 @@ final class ReplyEntryFlows {
                 COOKIE,
                 Instruction.ApplyActions.of(
                         new Action.Conntrack(zones.established(), Action.Conntrack.NO_RECIRCULATION)),
-                Pipeline.goTo(PipelineTable.TTL));
+                goTo(PipelineTable.TTL));
     }
 
     private static void addStore(int priority, Match match, List<Action> actions, FlowList flows) {
@@ -155,7 +156,7 @@ final class ReplyEntryFlows {
                 requests,
                 cookie,
                 new Instruction.ApplyActions(toMember),
-                Pipeline.goTo(PipelineTable.REPLY_STORE));
+                goTo(PipelineTable.REPLY_STORE));
         AdoptionFlows.add(listener, requests, cookie, flows);
         // A member has one connection per client port. The entry of an earlier one, to another listener, must be
         // closed: the sweep would repeat it, and thereby overwrite the reply entry.

@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
 import static io.quorumlb.ovs.pipeline.ConnectionState.CLOSED;
+import static io.quorumlb.ovs.pipeline.PipelineTable.call;
 import static io.quorumlb.ovs.pipeline.ReplyEntryFlows.LISTENER;
 
 import io.quorumlb.net.IpFamily;
@@ -28,7 +29,7 @@ final class ReplyListenerFlows {
     private static final long ACCEPTED = 1 << 25;
 
     private static final Action LOAD = new Action.Move(Field.CT_MARK, 0, Field.REG3, 0, ReplyEntryFlows.LISTENER_BITS);
-    private static final Action TRANSLATE = ConnectionState.call(PipelineTable.ANSWERING_VIP);
+    private static final Action TRANSLATE = call(PipelineTable.ANSWERING_VIP);
 
     /** The entry that the packet has just been looked up in. Its value is in {@code reg1}. */
     private enum Lookup {

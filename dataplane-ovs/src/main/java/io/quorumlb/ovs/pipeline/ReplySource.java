@@ -32,11 +32,11 @@ public record ReplySource(IpAddress address, int port) {
                                 .filter(listener -> matchesReply(listener, pool, known, protocol, port))))
                 .toList();
         int narrowest = matching.stream()
-                .mapToInt(listener -> PathPrediction.width(listener.traffic()))
+                .mapToInt(listener -> ListenerSelection.width(listener.traffic()))
                 .min()
                 .orElse(0);
         return matching.stream()
-                .filter(listener -> PathPrediction.width(listener.traffic()) == narrowest)
+                .filter(listener -> ListenerSelection.width(listener.traffic()) == narrowest)
                 .map(listener -> new ReplySource(listener.vip(), port(listener.traffic(), port)))
                 .distinct()
                 .toList();

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
+
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
@@ -33,7 +35,7 @@ final class ResponderFlows {
     /** Includes the Ethernet header and the link-layer option. A router solicits every half minute. */
     private static final int SOLICITATION_BYTES = 128;
 
-    private static final Meter SOLICITATION_METER = new Meter(0x5157, 100, 100);
+    static final Meter SOLICITATION_METER = new Meter(0x5157, 100, 100);
 
     static final int ARP_REQUEST = 1;
     private static final int ARP_REPLY = 2;
@@ -90,12 +92,7 @@ final class ResponderFlows {
 
     /** Adds the flow that passes echo requests for an address to the echo responder. */
     static void addEchoRequest(Port port, IpAddress address, FlowList flows) {
-        flows.add(
-                PipelineTable.INGRESS,
-                ECHO,
-                echoRequest(port, address),
-                ECHO_COOKIE,
-                Pipeline.goTo(PipelineTable.ECHO));
+        flows.add(PipelineTable.INGRESS, ECHO, echoRequest(port, address), ECHO_COOKIE, goTo(PipelineTable.ECHO));
     }
 
     /** Drops echo requests for a VIP that another node owns. Other ICMP to the VIP still reaches table 30. */
@@ -186,7 +183,7 @@ final class ResponderFlows {
                         new Action.SetField(Field.ICMPV6_TYPE, ND_NEIGHBOR_ADVERT),
                         new Action.SetField(Field.ND_OPTIONS_TYPE, ND_OPT_TARGET_LINKADDR),
                         new Action.SetField(Field.ND_RESERVED, role.flag | SOLICITED | OVERRIDE)),
-                Pipeline.goTo(PipelineTable.ADVERTISEMENT));
+                goTo(PipelineTable.ADVERTISEMENT));
         // Duplicate address detection: the advertisement goes to all nodes (RFC 4862, 5.4.4).
         flows.add(
                 PipelineTable.INGRESS,
@@ -200,7 +197,7 @@ final class ResponderFlows {
                         Headers.setSource(address),
                         new Action.SetField(Field.ICMPV6_TYPE, ND_NEIGHBOR_ADVERT),
                         new Action.SetField(Field.ND_RESERVED, role.flag | OVERRIDE)),
-                Pipeline.goTo(PipelineTable.ADVERTISEMENT));
+                goTo(PipelineTable.ADVERTISEMENT));
     }
 
     /** The kernel datapath cannot write the flags of an advertisement. */
@@ -212,11 +209,6 @@ final class ResponderFlows {
                 Cookie.of(Cookie.Kind.SOLICITATION, 0, 0),
                 Instruction.ApplyActions.of(
                         new Action.ToMeter(SOLICITATION_METER.id()), new Action.Controller(SOLICITATION_BYTES)));
-    }
-
-    /** Returns the meters on the packet-in flows. */
-    static List<Meter> meters() {
-        return List.of(ERROR_METER, SOLICITATION_METER);
     }
 
     /** Adds the flows in later tables that all addresses share. */

@@ -10,9 +10,9 @@ import static io.quorumlb.ovs.pipeline.ConnectionState.OWNER;
 import static io.quorumlb.ovs.pipeline.ConnectionState.PREVIOUS;
 import static io.quorumlb.ovs.pipeline.ConnectionState.PREVIOUS_WAY;
 import static io.quorumlb.ovs.pipeline.ConnectionState.REMEMBER;
-import static io.quorumlb.ovs.pipeline.ConnectionState.call;
+import static io.quorumlb.ovs.pipeline.PipelineTable.call;
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
 
-import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.flow.Action;
@@ -22,7 +22,6 @@ import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
@@ -73,26 +72,6 @@ final class RouteFlows {
         return new Action[] {new Action.SetField(Field.REG1, NO_SLOT, NO_SLOT), call(PipelineTable.SLOTS)};
     }
 
-    /** Returns true if the listener's packets take its previous way first. */
-    static boolean takesPreviousWay(SwitchIntent intent, ServedListener listener) {
-        return listener.handover().isPresent() && intent.forwardingOf(listener) != Forwarding.SOURCE_NAT;
-    }
-
-    /** Returns the flags that a listener's flow in table 8 sets; empty if it needs none. */
-    static Optional<Action> listenerFlags(SwitchIntent intent, ServedListener listener) {
-        long shared = SharedPorts.alwaysTracked(intent, listener) ? INTERCEPT | ConnectionState.SHARED_PORT : 0;
-        if (takesPreviousWay(intent, listener)) {
-            boolean learning = listener.handover().orElseThrow().learning() && !listener.remembered();
-            return Optional.of(FLAGS.on(INTERCEPT | PREVIOUS_WAY | shared | (learning ? LISTENER_LEARNING : 0))
-                    .set());
-        }
-        boolean remembers = listener.remembered()
-                && intent.replication().isPresent()
-                && intent.forwardingOf(listener) != Forwarding.SOURCE_NAT;
-        long flags = shared | (remembers ? INTERCEPT | REMEMBER : 0);
-        return flags == 0 ? Optional.empty() : Optional.of(FLAGS.on(flags).set());
-    }
-
     /**
      * Adds the flows that keep the result of a listener's previous way and start the current one.
      *
@@ -117,19 +96,6 @@ final class RouteFlows {
         keep.accept(packets, PREVIOUS);
     }
 
-    /** Returns the instructions of a tracked slot in table 11. */
-    static List<Instruction> trackedSlot(int owner, int previousOwner, boolean learning) {
-        List<Action> actions = new ArrayList<>(List.of(
-                new Action.SetField(MEMBER, owner),
-                new Action.SetField(PREVIOUS, previousOwner),
-                // The datapath then needs a recirculation for each pair of members, not for each slot.
-                new Action.SetField(Field.REG1, 0)));
-        if (learning) {
-            actions.add(FLAGS.on(LEARNING).set());
-        }
-        return List.of(new Instruction.ApplyActions(actions), Pipeline.goTo(PipelineTable.ROUTE));
-    }
-
     static void track(FlowList flows, int priority, Match match, Action... first) {
         List<Action> actions = new ArrayList<>(List.of(first));
         actions.add(FLAGS.off(INTERCEPT).set());
@@ -139,7 +105,7 @@ final class RouteFlows {
                 match,
                 ConnectionState.sharedCookie(),
                 new Instruction.ApplyActions(actions),
-                Pipeline.goTo(PipelineTable.POOL));
+                goTo(PipelineTable.POOL));
     }
 
     private static void add(FlowList flows, PipelineTable table, int priority, Match match, Action... actions) {

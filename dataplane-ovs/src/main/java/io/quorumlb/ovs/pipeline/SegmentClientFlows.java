@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
+
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.flow.Action;
@@ -45,14 +47,14 @@ final class SegmentClientFlows {
                             ICMP,
                             Headers.to(IngressFlows.icmpToNode(port, vip.family()), vip),
                             cookie,
-                            Pipeline.goTo(PipelineTable.ECHO));
+                            goTo(PipelineTable.ECHO));
                     flows.add(
                             PipelineTable.INGRESS,
                             VIP,
                             Headers.to(IngressFlows.toNode(port, vip.family()), vip),
                             cookie,
                             Instruction.ApplyActions.of(new Action.SetField(Field.REG14, FROM_SEGMENT, FROM_SEGMENT)),
-                            Pipeline.goTo(PipelineTable.LISTENER));
+                            goTo(PipelineTable.LISTENER));
                 }
             }
         }

@@ -12,16 +12,19 @@ import static io.quorumlb.ovs.pipeline.ConnectionState.MARK;
 import static io.quorumlb.ovs.pipeline.ConnectionState.OPERATION;
 import static io.quorumlb.ovs.pipeline.ConnectionState.SHARED_PORT;
 import static io.quorumlb.ovs.pipeline.ConnectionState.UDP;
-import static io.quorumlb.ovs.pipeline.ConnectionState.call;
 import static io.quorumlb.ovs.pipeline.ConnectionState.write;
+import static io.quorumlb.ovs.pipeline.PipelineTable.call;
 
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Keeps an entry in the connection table for every connection to a listener that shares a member port, so that each
@@ -36,7 +39,24 @@ final class SharedPortTrackingFlows {
 
     private SharedPortTrackingFlows() {}
 
-    static void addShared(ConnectionDecisionFlows decision, FlowList flows) {
+    /**
+     * Returns true if the connection table tracks all connections of a listener, so that its entries must be kept in every
+     * epoch. That is so while it shares a member port in a pool that has connections of it. An unused fallback pool does
+     * not count.
+     */
+    static boolean alwaysTracked(SwitchIntent intent, ServedListener listener) {
+        return intent.replication().isPresent()
+                && Stream.concat(
+                                Stream.of(SlotSets.poolOf(SlotSets.activeSet(intent, listener))),
+                                listener.handover().stream().flatMap(handover -> handover.pools().stream()))
+                        .flatMap(id -> intent.pool(id).stream())
+                        .filter(pool -> pool.forwarding() == Forwarding.NAT)
+                        .anyMatch(pool -> SharedPorts.sharesPort(intent, listener, pool));
+    }
+
+    /** Adds the flows that every switch with a connection table has. */
+    static void addShared(FlowList flows) {
+        var decision = new ConnectionDecisionFlows(flows);
         RouteFlows.track(flows, 40, SHARED.match());
         // The client has sent to another listener in between, and now takes the reply entry back.
         decision.add(

@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Groups the listeners that lead to the same ports of a member. The member's replies do not reveal which of them the
@@ -44,21 +43,6 @@ final class SharedPorts {
                                 .add(listener)));
     }
 
-    /**
-     * Returns true if the connection table tracks all connections of a listener, so that its entries must be kept in every
-     * epoch. That is so while it shares a member port in a pool that has connections of it. An unused fallback pool does
-     * not count.
-     */
-    static boolean alwaysTracked(SwitchIntent intent, ServedListener listener) {
-        return intent.replication().isPresent()
-                && Stream.concat(
-                                Stream.of(SlotSets.poolOf(SlotSets.activeSet(intent, listener))),
-                                listener.handover().stream().flatMap(handover -> handover.pools().stream()))
-                        .flatMap(id -> intent.pool(id).stream())
-                        .filter(pool -> pool.forwarding() == Forwarding.NAT)
-                        .anyMatch(pool -> sharesPort(intent, listener, pool));
-    }
-
     /** Returns true if any of the listeners that reach a pool share a member port. */
     static boolean exist(ServedPool pool, List<ServedListener> reaching) {
         return pool.forwarding() == Forwarding.NAT
@@ -70,7 +54,8 @@ final class SharedPorts {
                         .anyMatch(shared -> !reaching.stream().allMatch(shared::alone));
     }
 
-    private static boolean sharesPort(SwitchIntent intent, ServedListener listener, ServedPool pool) {
+    /** Returns true if another listener leads to the same ports of a member of the pool. */
+    static boolean sharesPort(SwitchIntent intent, ServedListener listener, ServedPool pool) {
         List<ServedListener> others = new ArrayList<>();
         for (ServedListener other : intent.listeners()) {
             if (other.reaches(pool.id()) && other.id() != listener.id()) {

@@ -28,7 +28,7 @@ record SlotChoice(OptionalInt slot, int owner, int previous, boolean learning) {
     static SlotChoice of(SwitchIntent intent, ServedListener listener, Tuple tuple) {
         SlotChoice current = inSet(
                 intent, SlotSets.activeSet(intent, listener), intent.slotFunctionOf(listener), listener.hash(), tuple);
-        if (RouteFlows.takesPreviousWay(intent, listener)) {
+        if (intent.takesPreviousWay(listener)) {
             ListenerHandover handover = listener.handover().orElseThrow();
             SlotChoice before = intent.pool(handover.previousPool())
                     .map(pool -> inSet(

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
+
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.Protocol;
@@ -85,8 +87,15 @@ public final class SlotFunctions {
     private static void addCurrentWay(
             SwitchIntent intent, ServedPool pool, ServedListener listener, FlowKey key, FlowList flows) {
         SlotFunction function = intent.slotFunctionOf(listener);
-        List<Action> first = usesGroup(function, listener.hash(), listener) ? List.of() : AffinityFlows.intercept(pool);
+        List<Action> first = usesGroup(function, listener.hash(), listener) ? List.of() : interceptForAffinity(pool);
         new Way(key, Cookie.Kind.LISTENER, first, function, listener.hash()).add(pool, listener, flows);
+    }
+
+    /** Returns the actions that divert a pool's packets after the slot lookup; none without client affinity. */
+    private static List<Action> interceptForAffinity(ServedPool pool) {
+        return pool.affinity().isPresent()
+                ? List.of(ConnectionState.FLAGS.on(ConnectionState.INTERCEPT).set())
+                : List.of();
     }
 
     private static void addPreviousWay(
@@ -106,8 +115,7 @@ public final class SlotFunctions {
     private static Optional<ListenerHandover> previousWay(
             SwitchIntent intent, ServedPool pool, ServedListener listener) {
         return listener.handover()
-                .filter(handover ->
-                        handover.previousPool() == pool.id() && RouteFlows.takesPreviousWay(intent, listener));
+                .filter(handover -> handover.previousPool() == pool.id() && intent.takesPreviousWay(listener));
     }
 
     /**
@@ -139,7 +147,7 @@ public final class SlotFunctions {
         void add(ServedPool pool, ServedListener listener, FlowList flows) {
             long cookie = Cookie.of(kind, pool.id(), listener.id());
             BiConsumer<FlowKey, List<Action>> toSlots = (packets, slot) ->
-                    flows.add(new Flow(packets, cookie, List.of(apply(slot), Pipeline.goTo(PipelineTable.SLOTS))));
+                    flows.add(new Flow(packets, cookie, List.of(apply(slot), goTo(PipelineTable.SLOTS))));
             if (function == SlotFunction.PACKET_MARK) {
                 SlotMarkFlows.forEachFlow(key, listener, hash, pool.hashedSlots(), toSlots);
             } else if (usesGroup(function, hash, listener)) {

@@ -41,7 +41,7 @@ public final class SlotMarkFlows {
                             .filter(handover -> handover.previousFunction() == SlotFunction.PACKET_MARK)
                             .isPresent()) {
                 ports.add(intent.portOf(listener.vip()).number());
-                OverflowFlows.portOf(intent, listener.vip()).ifPresent(ports::add);
+                intent.overflowPortOf(listener.vip()).ifPresent(ports::add);
                 // A nat pool serves no client in another segment, so its replies need not pay for the rule.
                 if (intent.segmentClients()
                         && (intent.forwardingOf(listener) != Forwarding.NAT || intent.returnsDirectly(listener))) {

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
+
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.ovs.flow.Action;
@@ -12,12 +14,12 @@ import io.quorumlb.ovs.flow.SlotFlows;
 import io.quorumlb.ovs.pipeline.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.stream.Stream;
 
 /**
  * Table 11: maps slots to their owners. A pool has one slot set, and a second one over all enabled members if a
@@ -66,23 +68,6 @@ public final class SlotSets {
         return REJECT | poolId;
     }
 
-    /** Returns all meters that our flows may use. */
-    public static List<Meter> meters() {
-        return Stream.concat(
-                        Stream.of(
-                                REJECT_METER,
-                                SourceNatFlows.RELEASE_METER,
-                                TunnelFlows.METER,
-                                CopyFlows.METER,
-                                CopyFlows.SYN_METER,
-                                FragmentFlows.REQUESTS,
-                                FragmentFlows.REPLIES,
-                                FragmentFlows.RELAYED,
-                                AffinityFlows.METER),
-                        ResponderFlows.meters().stream())
-                .toList();
-    }
-
     /** Returns the next table for packets with this set number. Rejected packets need no slot. */
     static PipelineTable nextTable(int set) {
         return (set & REJECT) == 0 ? PipelineTable.SLOT_FUNCTION : PipelineTable.SLOTS;
@@ -104,6 +89,17 @@ public final class SlotSets {
                         .filter(other -> intent.pool(other).isPresent())
                         .orElse(listener.poolId());
         };
+    }
+
+    /** Adds the flows that every switch has. */
+    static void addShared(FlowList flows) {
+        // Every released switch has this flow. It stays so that an upgrade of the controller changes no flow.
+        flows.add(
+                PipelineTable.HANDOVER,
+                10,
+                Match.of(),
+                Cookie.of(Cookie.Kind.HANDOVER, 0, 0),
+                goTo(PipelineTable.MEMBER));
     }
 
     /** Adds the slot sets of a pool that its listeners can use. */
@@ -204,8 +200,7 @@ public final class SlotSets {
         int previousOwner = previousOwner(pool, slot);
         return previousOwner == SlotTable.NO_OWNER
                 ? untracked(owner)
-                : RouteFlows.trackedSlot(
-                        owner, previousOwner, pool.tracking().learning().contains(slot));
+                : tracked(owner, previousOwner, pool.tracking().learning().contains(slot));
     }
 
     private static List<Instruction> untracked(int owner) {
@@ -213,6 +208,19 @@ public final class SlotSets {
                 ? List.of()
                 : List.of(
                         Instruction.ApplyActions.of(new Action.SetField(Field.REG2, owner)),
-                        Pipeline.goTo(PipelineTable.MEMBER));
+                        goTo(PipelineTable.MEMBER));
+    }
+
+    /** Returns the instructions of a slot whose packets need the connection table. */
+    private static List<Instruction> tracked(int owner, int previousOwner, boolean learning) {
+        List<Action> actions = new ArrayList<>(List.of(
+                new Action.SetField(ConnectionState.MEMBER, owner),
+                new Action.SetField(ConnectionState.PREVIOUS, previousOwner),
+                // The datapath then needs a recirculation for each pair of members, not for each slot.
+                new Action.SetField(Field.REG1, 0)));
+        if (learning) {
+            actions.add(ConnectionState.FLAGS.on(ConnectionState.LEARNING).set());
+        }
+        return List.of(new Instruction.ApplyActions(actions), goTo(PipelineTable.ROUTE));
     }
 }

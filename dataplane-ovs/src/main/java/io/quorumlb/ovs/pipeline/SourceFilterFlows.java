@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
+
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.PrefixSet;
 import io.quorumlb.ovs.flow.Action;
@@ -86,7 +88,7 @@ final class SourceFilterFlows {
                 packets.with(Field.REG3, 0),
                 cookie(Cookie.Kind.SOURCE_FILTER, listener),
                 new Instruction.ApplyActions(actions),
-                Pipeline.goTo(PipelineTable.SOURCE_FILTER));
+                goTo(PipelineTable.SOURCE_FILTER));
 
         Match ofListener = Match.of().with(Field.REG3, listener.id());
         if (filter.deny().isPresent()) {

@@ -4,13 +4,13 @@ import static io.quorumlb.ovs.pipeline.ConnectionState.FLAGS;
 import static io.quorumlb.ovs.pipeline.ConnectionState.LABEL;
 import static io.quorumlb.ovs.pipeline.ConnectionState.MEMBER;
 import static io.quorumlb.ovs.pipeline.ConnectionState.OPERATION;
-import static io.quorumlb.ovs.pipeline.ConnectionState.call;
-import static io.quorumlb.ovs.pipeline.Pipeline.goTo;
+import static io.quorumlb.ovs.pipeline.PipelineTable.call;
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
+import static io.quorumlb.ovs.pipeline.Registers.PATH;
 import static io.quorumlb.ovs.pipeline.SourceNatFlows.COOKIE;
 import static io.quorumlb.ovs.pipeline.SourceNatState.COPIED;
 import static io.quorumlb.ovs.pipeline.SourceNatState.DERIVE;
 import static io.quorumlb.ovs.pipeline.SourceNatState.FOREIGN_SOURCE;
-import static io.quorumlb.ovs.pipeline.SourceNatState.PATH;
 import static io.quorumlb.ovs.pipeline.SourceNatState.REFRESH;
 
 import io.quorumlb.net.IpAddress;
@@ -180,7 +180,7 @@ final class SourceNatCopyFlows {
     /** Only a NAT entry has the member's packets as its replies. It must never be overwritten. */
     private void addStore() {
         PipelineTable table = PipelineTable.COPY_RESERVATION;
-        flows.add(table, 200, SourceNatState.valid(Match.of(), SourceNatState.REPLY), COOKIE);
+        flows.add(table, 200, SourceNatState.valid(Match.of(), ConntrackState.REPLY), COOKIE);
         flows.add(table, 200, SourceNatState.invalid(Match.of()), COOKIE);
         // The entry of an earlier connection from this source port may be closed.
         ActionList store = new ActionList(new Action.ConntrackClear(), call(PipelineTable.STORE));

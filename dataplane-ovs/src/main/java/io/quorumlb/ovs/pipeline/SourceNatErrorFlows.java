@@ -1,6 +1,6 @@
 package io.quorumlb.ovs.pipeline;
 
-import static io.quorumlb.ovs.pipeline.ConnectionState.call;
+import static io.quorumlb.ovs.pipeline.PipelineTable.call;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -59,7 +59,7 @@ public final class SourceNatErrorFlows {
             }
         }
         for (IpFamily family : IpFamily.values()) {
-            Match related = SourceNatState.valid(Headers.icmp(family), SourceNatState.RELATED);
+            Match related = SourceNatState.valid(Headers.icmp(family), ConntrackState.RELATED);
             toController(PipelineTable.MEMBER_REPLY, 90, related, flows);
             toController(
                     PipelineTable.CLIENT_ERROR,

@@ -1,6 +1,6 @@
 package io.quorumlb.ovs.pipeline;
 
-import static io.quorumlb.ovs.pipeline.Pipeline.goTo;
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
 
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
@@ -28,15 +28,15 @@ import java.util.stream.Stream;
  *
  * <p>This class builds the request flows that all pools share.
  */
-public final class SourceNatFlows implements ForwardingFlows {
+public final class SourceNatFlows {
     /** The register for {@link #TRACED}. */
-    public static final Field STAGE = SourceNatState.PATH.register();
+    public static final Field STAGE = Registers.PATH.register();
 
     /** The value of {@link #STAGE} that keeps a traced packet from being copied to the peers. */
     public static final long TRACED = SourceNatState.TRACED;
 
     /** The registers that a repaired ICMPv6 error needs to continue. */
-    public static final List<Field> EGRESS_REGISTERS = List.of(Field.REG2, SourceNatState.OUT_PORT);
+    public static final List<Field> EGRESS_REGISTERS = List.of(Field.REG2, Registers.OUT_PORT);
 
     /** Each packet costs the controller and the switch a few messages, and ends one connection. */
     static final Meter RELEASE_METER = new Meter(0x5160, 2000, 1000);
@@ -87,8 +87,8 @@ public final class SourceNatFlows implements ForwardingFlows {
         return Cookie.object(cookie) == PipelineTable.KNOWN_MEMBER.id();
     }
 
-    @Override
-    public void addShared() {
+    /** Adds the flows whose cookies name no pool. */
+    void addShared() {
         EnumSet.range(PipelineTable.CONNECTION, PipelineTable.CLIENT_ERROR).forEach(flows::addMiss);
         EnumSet.range(PipelineTable.NEW_ENTRY, PipelineTable.COPY_REPLY).forEach(flows::addMiss);
         new SourceNatLookupFlows(intent, severalSources, flows).add();
@@ -121,8 +121,8 @@ public final class SourceNatFlows implements ForwardingFlows {
         SourceNatReplyFlows.addShared(intent, listeners, flows);
     }
 
-    @Override
-    public void addPool(ServedPool pool, List<ServedListener> listeners) {
+    /** Adds the flows between a pool's members and the listeners that reach it. */
+    void addPool(ServedPool pool, List<ServedListener> listeners) {
         new SourceNatMemberFlows(intent, pool, severalSources, flows).add(listeners);
     }
 
@@ -149,14 +149,14 @@ public final class SourceNatFlows implements ForwardingFlows {
                 Match.of()
                         .with(
                                 Field.CT_STATE,
-                                SourceNatState.TRACKED,
-                                SourceNatState.TRACKED | SourceNatState.DESTINATION_TRANSLATED),
+                                ConntrackState.TRACKED,
+                                ConntrackState.TRACKED | ConntrackState.DESTINATION_TRANSLATED),
                 Cookie.of(Cookie.Kind.CONNTRACK_FULL, 0, 0));
         flows.add(PipelineTable.SOURCE, 10, Match.of(), Cookie.of(Cookie.Kind.NO_SOURCE_PORT, 0, 0));
         add(
                 PipelineTable.TRANSLATED,
                 200,
-                SourceNatState.valid(Match.of(), SourceNatState.SOURCE_TRANSLATED),
+                SourceNatState.valid(Match.of(), ConntrackState.SOURCE_TRANSLATED),
                 new Action.Resubmit(PipelineTable.TTL.id()));
         flows.add(PipelineTable.TRANSLATED, 150, SourceNatState.invalid(Match.of()), NO_CONNECTION);
         for (IpFamily family : IpFamily.values()) {
@@ -166,7 +166,7 @@ public final class SourceNatFlows implements ForwardingFlows {
             flows.add(
                     PipelineTable.TRANSLATED,
                     210,
-                    SourceNatState.valid(Headers.icmp(IpFamily.IPV6), SourceNatState.SOURCE_TRANSLATED),
+                    SourceNatState.valid(Headers.icmp(IpFamily.IPV6), ConntrackState.SOURCE_TRANSLATED),
                     Cookie.of(Cookie.Kind.ICMP_REPAIR, 0, PipelineTable.TTL.id()),
                     new Instruction.ApplyActions(ResponderFlows.errorToController()));
         }
@@ -204,7 +204,7 @@ public final class SourceNatFlows implements ForwardingFlows {
     private void addSources(SegmentPort segment, IpFamily family) {
         List<IpAddress> sources = SourceNatState.sources(segment, family);
         Match toSegment =
-                Headers.ip(family).with(SourceNatState.OUT_PORT, segment.port().number());
+                Headers.ip(family).with(Registers.OUT_PORT, segment.port().number());
         int buckets = sources.size() > 1 ? 1 << SourceNatState.BUCKET_BITS : sources.size();
         for (int bucket = 0; bucket < buckets; bucket++) {
             add(
@@ -219,10 +219,10 @@ public final class SourceNatFlows implements ForwardingFlows {
             add(
                     PipelineTable.SOURCE,
                     140,
-                    SourceNatState.PATH
+                    Registers.PATH
                             .on(SourceNatState.NATIVE)
                             .in(packets)
-                            .with(SourceNatState.OUT_PORT, segment.port().number()),
+                            .with(Registers.OUT_PORT, segment.port().number()),
                     translateSource(sources.getFirst(), Action.Conntrack.NO_RECIRCULATION),
                     new Action.Resubmit(PipelineTable.TTL.id()));
         }
@@ -242,7 +242,7 @@ public final class SourceNatFlows implements ForwardingFlows {
         flows.add(
                 PipelineTable.DRAIN,
                 200,
-                SourceNatState.valid(tcp, SourceNatState.NEW),
+                SourceNatState.valid(tcp, ConntrackState.NEW),
                 COOKIE,
                 Instruction.ApplyActions.of(Stage.RETRY.set()),
                 goTo(PipelineTable.KNOWN_MEMBER));

@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
-import static io.quorumlb.ovs.pipeline.Pipeline.goTo;
+import static io.quorumlb.ovs.pipeline.PipelineTable.call;
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
 
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.IpFamily;
@@ -66,8 +67,8 @@ final class SourceNatMemberFlows {
         for (ServedMember member : pool.members()) {
             SegmentPort segment = intent.segments().get(member.segment());
             if (segment != null) {
-                Action toSegment = new Action.SetField(
-                        SourceNatState.OUT_PORT, segment.port().number());
+                Action toSegment =
+                        new Action.SetField(Registers.OUT_PORT, segment.port().number());
                 listeners.forEach(listener -> add(listener, member, toSegment));
                 add(member, toSegment);
             }
@@ -124,9 +125,7 @@ final class SourceNatMemberFlows {
                         .with(Field.CT_LABEL, listener.id(), (1L << ConnectionEntry.POOL_OFFSET) - 1),
                 cookie(Cookie.Kind.MEMBER, member),
                 new ActionList(ConnectionState.loadEntry())
-                        .then(
-                                SourceNatState.PATH.on(SourceNatState.COPIED).set(),
-                                ConnectionState.call(PipelineTable.UPKEEP))
+                        .then(Registers.PATH.on(SourceNatState.COPIED).set(), call(PipelineTable.UPKEEP))
                         .apply());
     }
 

@@ -5,10 +5,10 @@ import static io.quorumlb.ovs.pipeline.ConnectionState.CLOSED;
 import static io.quorumlb.ovs.pipeline.ConnectionState.ESTABLISHED;
 import static io.quorumlb.ovs.pipeline.ConnectionState.FLAGS;
 import static io.quorumlb.ovs.pipeline.ConnectionState.LABEL;
-import static io.quorumlb.ovs.pipeline.ConnectionState.call;
-import static io.quorumlb.ovs.pipeline.Pipeline.goTo;
+import static io.quorumlb.ovs.pipeline.PipelineTable.call;
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
+import static io.quorumlb.ovs.pipeline.Registers.PATH;
 import static io.quorumlb.ovs.pipeline.SourceNatFlows.COOKIE;
-import static io.quorumlb.ovs.pipeline.SourceNatState.PATH;
 import static io.quorumlb.ovs.pipeline.SourceNatState.RECORD;
 
 import io.quorumlb.net.IpAddress;
@@ -80,7 +80,7 @@ final class SourceNatRecordFlows {
                 PipelineTable.TRANSLATED,
                 205,
                 SourceNatState.valid(
-                        PATH.on(RECORD).off(SourceNatState.TRACED).match(), SourceNatState.SOURCE_TRANSLATED),
+                        PATH.on(RECORD).off(SourceNatState.TRACED).match(), ConntrackState.SOURCE_TRANSLATED),
                 COOKIE,
                 new ActionList(new ActionList(call(PipelineTable.TTL)).cloned()).apply(),
                 goTo(PipelineTable.NEW_LABEL));

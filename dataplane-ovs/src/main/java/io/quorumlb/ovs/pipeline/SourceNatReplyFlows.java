@@ -1,8 +1,8 @@
 package io.quorumlb.ovs.pipeline;
 
-import static io.quorumlb.ovs.pipeline.ConnectionState.call;
-import static io.quorumlb.ovs.pipeline.Pipeline.goTo;
-import static io.quorumlb.ovs.pipeline.SourceNatState.PATH;
+import static io.quorumlb.ovs.pipeline.PipelineTable.call;
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
+import static io.quorumlb.ovs.pipeline.Registers.PATH;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -20,8 +20,11 @@ import io.quorumlb.ovs.pipeline.SourceNatState.Stage;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Reverses both translations of source NAT for packets to a source address, and sends them to the client. A reply
@@ -46,7 +49,7 @@ final class SourceNatReplyFlows {
             flows.add(
                     PipelineTable.MEMBER_REPLY,
                     100,
-                    SourceNatState.valid(Headers.ip(family), SourceNatState.REPLY)
+                    SourceNatState.valid(Headers.ip(family), ConntrackState.REPLY)
                             .with(Field.CT_MARK, SourceNatState.KNOWN, SourceNatState.KNOWN),
                     SourceNatFlows.COOKIE,
                     untranslate(intent.zones().clientSide(), PipelineTable.CLIENT_REPLY));
@@ -55,7 +58,7 @@ final class SourceNatReplyFlows {
             EgressFlows.dropExpired(PipelineTable.CLIENT_HOP, family, flows);
             addClientHops(intent, family, flows);
         }
-        ClientRouteFlows.addSourceNat(intent, flows);
+        addRoutes(intent, flows);
         flows.add(PipelineTable.MEMBER_RESET, 10, Match.of(), SourceNatFlows.COOKIE);
         add(PipelineTable.COPY_REPLY, 10, Match.of(), new ActionList(call(PipelineTable.CLIENT_REPLY)), flows);
     }
@@ -142,7 +145,7 @@ final class SourceNatReplyFlows {
     static List<Action> copied(SwitchIntent intent, IpAddress vip) {
         return List.of(
                 PATH.on(SourceNatState.COPIED).set(),
-                new Action.SetField(SourceNatState.OUT_PORT, intent.portOf(vip).number()));
+                new Action.SetField(Registers.OUT_PORT, intent.portOf(vip).number()));
     }
 
     /** A reply keeps the connection's entry alive, and a reset closes it. A TCP client's ACKs do the former anyway. */
@@ -204,7 +207,7 @@ final class SourceNatReplyFlows {
     static void add(ServedListener listener, Protocol transport, int poolId, ServedMember member, FlowList flows) {
         Match replies = SourceNatState.valid(
                         Headers.from(Headers.transport(listener.vip().family(), transport), listener.vip()),
-                        SourceNatState.REPLY)
+                        ConntrackState.REPLY)
                 .with(Field.CT_MARK, member.id(), ConntrackMark.MEMBER);
         long cookie = Cookie.of(Cookie.Kind.UN_DNAT, poolId, member.id());
         Instruction toClient = goTo(PipelineTable.REPLY_UPKEEP);
@@ -223,7 +226,7 @@ final class SourceNatReplyFlows {
     }
 
     private static void addErrors(SwitchIntent intent, IpFamily family, FlowList flows) {
-        Match related = SourceNatState.valid(Headers.icmp(family), SourceNatState.RELATED | SourceNatState.REPLY);
+        Match related = SourceNatState.valid(Headers.icmp(family), ConntrackState.RELATED | ConntrackState.REPLY);
         flows.add(
                 PipelineTable.CLIENT_REPLY,
                 TrafficPriority.ERROR + 1,
@@ -268,7 +271,7 @@ final class SourceNatReplyFlows {
                         100,
                         neighbours.with(Field.CT_LABEL, SourceNatRecordFlows.ON_LINK, SourceNatRecordFlows.ON_LINK),
                         new ActionList(
-                                new Action.SetField(SourceNatState.OUT_PORT, port.number()),
+                                new Action.SetField(Registers.OUT_PORT, port.number()),
                                 call(PipelineTable.CLIENT_REPLY)),
                         flows);
             });
@@ -282,11 +285,11 @@ final class SourceNatReplyFlows {
         addHop(ROUTED, Headers.ip(family), uplink, uplinkRouter, flows);
     }
 
-    static void addHop(int priority, Match clients, Port port, Optional<MacAddress> hop, FlowList flows) {
+    private static void addHop(int priority, Match clients, Port port, Optional<MacAddress> hop, FlowList flows) {
         flows.add(
                 PipelineTable.CLIENT_HOP,
                 priority,
-                clients.with(SourceNatState.OUT_PORT, port.number()),
+                clients.with(Registers.OUT_PORT, port.number()),
                 SourceNatFlows.COOKIE,
                 forward(port, hop));
     }
@@ -299,5 +302,23 @@ final class SourceNatReplyFlows {
         hop.ifPresent(mac -> actions.add(new Action.SetField(Field.ETH_DST, mac.value())));
         actions.addAll(EgressFlows.output(port));
         return new Instruction.ApplyActions(actions);
+    }
+
+    /** Adds the host's routes. Without a router, a reply returns to the request's sender. */
+    private static void addRoutes(SwitchIntent intent, FlowList flows) {
+        for (Port port : ports(intent)) {
+            ClientRouteFlows.forEach(
+                    intent,
+                    port,
+                    (route, priority) ->
+                            addHop(priority, ClientRouteFlows.clients(route), port, route.router(), flows));
+        }
+    }
+
+    private static Collection<Port> ports(SwitchIntent intent) {
+        SortedMap<Integer, Port> ports = new TreeMap<>();
+        intent.segments().values().forEach(segment -> ports.put(segment.port().number(), segment.port()));
+        ports.put(intent.uplink().number(), intent.uplink());
+        return ports.values();
     }
 }

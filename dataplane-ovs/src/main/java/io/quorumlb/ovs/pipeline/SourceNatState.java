@@ -1,5 +1,10 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.ConntrackState.INVALID;
+import static io.quorumlb.ovs.pipeline.ConntrackState.TRACKED;
+import static io.quorumlb.ovs.pipeline.Registers.OUT_PORT;
+import static io.quorumlb.ovs.pipeline.Registers.PATH;
+
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
@@ -11,55 +16,39 @@ import java.util.List;
 
 /** The layout of source NAT's conntrack marks, labels and registers, with the matches and actions that use them. */
 final class SourceNatState {
-    /** The OpenFlow port towards the member, or in a reply towards the client. */
-    static final Field OUT_PORT = Field.REG7;
 
     /** The table at which a packet of a new connection continues. */
     static final Field NEXT_TABLE = Field.REG13;
 
-    /** The packet's path through the tables. The lowest byte holds its {@link Stage}. */
-    static final RegisterFlags PATH = RegisterFlags.of(Field.REG12);
-
-    /** In {@link #PATH}: this switch has a client-side entry for the packet. */
+    /** In {@link Registers#PATH}: this switch has a client-side entry for the packet. */
     static final long HAS_CLIENT_SIDE = 1 << 8;
 
-    /** In {@link #PATH}: the connection table confirms this switch's NAT entries. */
+    /** In {@link Registers#PATH}: the connection table confirms this switch's NAT entries. */
     static final long NATIVE = 1 << 9;
 
-    /** In {@link #PATH}: flows rewrite the packet from its entry in the connection table. */
+    /** In {@link Registers#PATH}: flows rewrite the packet from its entry in the connection table. */
     static final long COPIED = 1 << 10;
 
-    /** In {@link #PATH}: a SYN that opens a connection. */
+    /** In {@link Registers#PATH}: a SYN that opens a connection. */
     static final long OPENING = 1 << 11;
 
-    /** In {@link #PATH}: the untranslated headers are on the stack, and the translation goes into the table. */
+    /** In {@link Registers#PATH}: the untranslated headers are on the stack, and the translation goes into the table. */
     static final long RECORD = 1 << 12;
 
-    /** In {@link #PATH}: the packet is a clone from which the reply entry is derived. */
+    /** In {@link Registers#PATH}: the packet is a clone from which the reply entry is derived. */
     static final long DERIVE = 1 << 13;
 
-    /** In {@link #PATH}: the reply entry is written only if it is missing. */
+    /** In {@link Registers#PATH}: the reply entry is written only if it is missing. */
     static final long REFRESH = 1 << 14;
 
-    /** In {@link #PATH}: the reply entry is written without a lookup, because no NAT entry can have its addresses. */
+    /** In {@link Registers#PATH}: the reply entry is written without a lookup, because no NAT entry can have its addresses. */
     static final long FOREIGN_SOURCE = 1 << 15;
 
-    /** In {@link #PATH}: a traced packet, whose output must not be confused with its copies. */
+    /** In {@link Registers#PATH}: a traced packet, whose output must not be confused with its copies. */
     static final long TRACED = 1 << 16;
 
-    /** In {@link #PATH}: a SYN that has found the client-side entry of a recorded connection. */
+    /** In {@link Registers#PATH}: a SYN that has found the client-side entry of a recorded connection. */
     static final long REUSING = 1 << 17;
-
-    /** In {@link #PATH}, in every forwarding mode: the controller has reassembled the packet. */
-    static final long REASSEMBLED = 1 << 24;
-
-    static final int NEW = 0x01;
-    static final int RELATED = 0x04;
-    static final int REPLY = 0x08;
-    static final int INVALID = 0x10;
-    static final int TRACKED = 0x20;
-    static final int SOURCE_TRANSLATED = 0x40;
-    static final int DESTINATION_TRANSLATED = 0x80;
 
     /** In the mark of a NAT entry: it translates a connection. On the client side the low 24 bits hold the member ID. */
     static final long KNOWN = 1L << 27;
@@ -84,7 +73,7 @@ final class SourceNatState {
     private static final int LABEL_PORT = 0;
     private static final int LABEL_BUCKET = 32;
 
-    /** Identifies the pass of a packet through a table that it visits twice. */
+    /** Identifies the pass of a packet through a table that it visits twice. It is the lowest byte of {@link Registers#PATH}. */
     enum Stage {
         /** The first pass. */
         NONE(0),

@@ -1,11 +1,12 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.ConntrackState.NEW;
+import static io.quorumlb.ovs.pipeline.ConntrackState.SOURCE_TRANSLATED;
+import static io.quorumlb.ovs.pipeline.ConntrackState.TRACKED;
+import static io.quorumlb.ovs.pipeline.PipelineTable.call;
+import static io.quorumlb.ovs.pipeline.Registers.PATH;
 import static io.quorumlb.ovs.pipeline.SourceNatState.KNOWN;
-import static io.quorumlb.ovs.pipeline.SourceNatState.NEW;
-import static io.quorumlb.ovs.pipeline.SourceNatState.PATH;
 import static io.quorumlb.ovs.pipeline.SourceNatState.REUSED;
-import static io.quorumlb.ovs.pipeline.SourceNatState.SOURCE_TRANSLATED;
-import static io.quorumlb.ovs.pipeline.SourceNatState.TRACKED;
 
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.flow.Action;
@@ -34,8 +35,8 @@ final class StaleTranslationFlows {
         Match oldMemberSide = PATH.on(SourceNatState.OPENING)
                 .in(TcpFlags.syn(family))
                 .with(Field.CT_STATE, TRACKED | SOURCE_TRANSLATED, TRACKED | SOURCE_TRANSLATED | NEW);
-        var markAndForward = new ActionList(
-                SourceNatState.changeMark(zones.memberSide(), REUSED, REUSED), ConnectionState.call(PipelineTable.TTL));
+        var markAndForward =
+                new ActionList(SourceNatState.changeMark(zones.memberSide(), REUSED, REUSED), call(PipelineTable.TTL));
         for (Match syn : List.of(oldClientSide, oldMemberSide)) {
             flows.add(PipelineTable.TRANSLATED, 207, syn, SourceNatFlows.COOKIE, markAndForward.apply());
         }
@@ -44,7 +45,7 @@ final class StaleTranslationFlows {
         flows.add(
                 PipelineTable.MEMBER_REPLY,
                 110,
-                SourceNatState.valid(TcpFlags.synAck(family), SourceNatState.REPLY)
+                SourceNatState.valid(TcpFlags.synAck(family), ConntrackState.REPLY)
                         .with(Field.CT_MARK, KNOWN | REUSED, KNOWN | REUSED),
                 SourceNatFlows.COOKIE,
                 new ActionList(

@@ -159,6 +159,17 @@ public record SwitchIntent(
         return listener.handover().flatMap(ListenerHandover::heldFunction).orElse(slotFunction);
     }
 
+    /** Returns true if a listener's packets find their slot twice: first on the previous way, then on the current one. */
+    boolean takesPreviousWay(ServedListener listener) {
+        return listener.handover().isPresent() && forwardingOf(listener) != Forwarding.SOURCE_NAT;
+    }
+
+    /** Returns the tunnel port on which a VIP's overflow arrives, if it accepts any. */
+    Optional<Integer> overflowPortOf(IpAddress vip) {
+        return tunnels.flatMap(all -> Optional.ofNullable(all.accepted().get(vip))
+                .map(senders -> all.ports().get(senders.type())));
+    }
+
     /** Returns the MAC address of a family's next-hop router, if it is resolved. */
     public Optional<MacAddress> nextHop(IpFamily family) {
         return Optional.ofNullable(nextHops.get(family));

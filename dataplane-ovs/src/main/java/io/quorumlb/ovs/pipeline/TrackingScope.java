@@ -22,7 +22,7 @@ public final class TrackingScope {
         intent.listeners().forEach(listener -> listeners.put(listener.id(), listener));
         intent.pools().forEach(pool -> pools.put(pool.id(), pool));
         intent.listeners().stream()
-                .filter(listener -> SharedPorts.alwaysTracked(intent, listener))
+                .filter(listener -> SharedPortTrackingFlows.alwaysTracked(intent, listener))
                 .forEach(listener -> sharingListeners.add(listener.id()));
     }
 

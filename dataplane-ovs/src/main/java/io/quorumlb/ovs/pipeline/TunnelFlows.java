@@ -27,7 +27,7 @@ import java.util.Optional;
  * <p>Both datapaths route an outer packet by the host's routes. It is therefore addressed to a stand-in on the {@link
  * ProbeNetwork} and re-enters the switch, where a flow writes its real addresses. The host needs no route to the members.
  */
-public final class TunnelFlows implements ForwardingFlows {
+public final class TunnelFlows {
     /** Bounds the controller's work for packets that are too big. */
     static final Meter METER = new Meter(0x5170, 2000, 500);
 
@@ -163,7 +163,7 @@ public final class TunnelFlows implements ForwardingFlows {
     }
 
     /** Adds the table 21 flow of a member whose MAC address is resolved. */
-    static void addEgress(SwitchIntent intent, ServedPool pool, ServedMember member, FlowList flows) {
+    private void addEgress(ServedPool pool, ServedMember member) {
         Match packets = Match.of().with(Field.REG2, member.id());
         endpoint(intent, member)
                 .ifPresentOrElse(
@@ -184,14 +184,18 @@ public final class TunnelFlows implements ForwardingFlows {
         return intent.tunnels().map(tunnels -> tunnels.endpoints().get(member.id()));
     }
 
-    @Override
-    public void addShared() {
+    /** Adds the flows whose cookies name no pool. */
+    void addShared() {
         direct.addShared();
     }
 
-    @Override
-    public void addPool(ServedPool pool, List<ServedListener> listeners) {
+    /** Adds the flows between a pool's members and the listeners that reach it. */
+    void addPool(ServedPool pool, List<ServedListener> listeners) {
         direct.addPool(pool, listeners);
+        pool.members().stream()
+                .filter(member -> intent.segments().containsKey(member.segment())
+                        && member.mac().isPresent())
+                .forEach(member -> addEgress(pool, member));
         listeners.forEach(listener -> OverflowFlows.addFallback(intent, pool, listener, flows));
     }
 }

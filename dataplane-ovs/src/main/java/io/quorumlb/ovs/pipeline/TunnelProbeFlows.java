@@ -136,10 +136,10 @@ public final class TunnelProbeFlows {
                         again)));
         // A reply without an entry passes table 0 again, because it may belong to a direct pool on the same VIP.
         flows.add(flow(
-                ingress(replies.with(Field.CT_STATE, 0, SourceNatState.TRACKED)),
+                ingress(replies.with(Field.CT_STATE, 0, ConntrackState.TRACKED)),
                 new ActionList(new Action.Conntrack(zones.probes(), PipelineTable.INGRESS.id()))));
         flows.add(flow(
-                ingress(replies.with(Field.CT_STATE, SourceNatState.TRACKED, SourceNatState.TRACKED)
+                ingress(replies.with(Field.CT_STATE, ConntrackState.TRACKED, ConntrackState.TRACKED)
                         .with(Field.CT_MARK, KNOWN, KNOWN)),
                 new ActionList(
                         Headers.setSource(ProbeNetwork.host(family).address()),

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
+
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -108,7 +110,7 @@ public final class VipProbeFlows {
                 flow(
                         ingress(Headers.to(replies(port, path), path.source())),
                         Instruction.ApplyActions.of(Headers.setSource(standIn)),
-                        Pipeline.goTo(PipelineTable.PROBE_REPLY)));
+                        goTo(PipelineTable.PROBE_REPLY)));
         return Stream.concat(translations, hostFlows(host, family).stream()).toList();
     }
 
@@ -160,8 +162,7 @@ public final class VipProbeFlows {
         Match relayed = Headers.fromNetwork(
                 Headers.to(IngressFlows.toNode(port, family), path.source()), ProbeNetwork.host(family));
         for (MacAddress peer : segment.peers()) {
-            flows.add(
-                    flow(ingress(relayed.with(Field.ETH_SRC, peer.value())), Pipeline.goTo(PipelineTable.PROBE_REPLY)));
+            flows.add(flow(ingress(relayed.with(Field.ETH_SRC, peer.value())), goTo(PipelineTable.PROBE_REPLY)));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
+import static io.quorumlb.ovs.pipeline.PipelineTable.goTo;
+
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
@@ -52,7 +54,7 @@ public final class YieldFlows {
                     MATCH,
                     Match.of().with(Field.IN_PORT, port.number()).with(Field.ETH_SRC, peer.value()),
                     COOKIE,
-                    Pipeline.goTo(PipelineTable.CLAIM_REVISION));
+                    goTo(PipelineTable.CLAIM_REVISION));
         }
         addComparison(flows);
         segment.vips().forEach((vip, ownership) -> {
@@ -95,7 +97,7 @@ public final class YieldFlows {
                         new Action.SetField(Field.REG4, revision),
                         new Action.Move(
                                 ipv4 ? Field.ARP_THA : Field.IPV6_DST, 0, Field.REG5, 0, VipClaim.REVISION_BITS)),
-                Pipeline.goTo(PipelineTable.CLAIM_SENDER));
+                goTo(PipelineTable.CLAIM_SENDER));
         flows.add(
                 PipelineTable.YIELD, MATCH, requestFor(vip), COOKIE, Instruction.ApplyActions.of(learn(vip, revision)));
     }
@@ -109,7 +111,7 @@ public final class YieldFlows {
                     MATCH + bit,
                     Match.of().with(Field.REG4, 0, mask).with(Field.REG5, mask, mask),
                     COOKIE,
-                    Pipeline.goTo(PipelineTable.YIELD));
+                    goTo(PipelineTable.YIELD));
             flows.add(
                     PipelineTable.CLAIM_REVISION,
                     MATCH + bit,

@@ -11,7 +11,6 @@ import io.quorumlb.net.Forwarding;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.SlotFunctions;
 import io.quorumlb.ovs.pipeline.SlotMarkFlows;
-import io.quorumlb.ovs.pipeline.SlotSets;
 import io.quorumlb.ovs.pipeline.SwitchIntent;
 import io.quorumlb.verify.bench.KernelBenchIntent;
 import java.io.IOException;
@@ -62,7 +61,7 @@ public final class ExportPipelines {
     private static byte[] encodeSession(SwitchIntent intent) {
         ByteBuf out = Unpooled.buffer();
         RequestEncoder.hello(0, out);
-        SlotSets.meters().forEach(meter -> MeterCodec.add(meter, 0, out));
+        Pipeline.meters().forEach(meter -> MeterCodec.add(meter, 0, out));
         SlotFunctions.groups(intent).values().forEach(group -> GroupCodec.put(group, 0, out));
         Pipeline.flows(intent).forEach(flow -> FlowModEncoder.add(flow, 0, out));
         RequestEncoder.barrierRequest(0, out);

@@ -12,9 +12,9 @@ import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.ClientRoute;
-import io.quorumlb.ovs.pipeline.ClientRouteFlows;
 import io.quorumlb.ovs.pipeline.Links;
 import io.quorumlb.ovs.pipeline.Port;
+import io.quorumlb.ovs.pipeline.ReadBack;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -78,8 +78,7 @@ final class LinkIntents {
         Collection<IpAddress> defaults = link.equals(step.settings.uplink())
                 ? AttachmentCheck.nextHops(step.settings, model).values()
                 : List.of();
-        SortedMap<InterfacePrefix, MacAddress> installed =
-                ClientRouteFlows.installed(snapshot.sharedFlows(), port.number());
+        SortedMap<InterfacePrefix, MacAddress> installed = ReadBack.routeMacs(snapshot.sharedFlows(), port.number());
         List<ClientRoute> routes = new ArrayList<>();
         Optional<InterfacePrefix> outermost = Optional.empty();
         for (var route : all.entrySet()) {
