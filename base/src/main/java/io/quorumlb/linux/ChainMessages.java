@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
@@ -22,6 +23,10 @@ import java.util.TreeSet;
  * @param last true if the dump ends here
  */
 record ChainMessages(SortedSet<String> guarded, boolean consistent, boolean last) {
+    /** The high byte is the netfilter subsystem, 10 for nf_tables; the low byte is the message type. */
+    static final int NFT_NEWCHAIN = 10 << 8 | 3;
+
+    private static final int NFT_GETCHAIN = 10 << 8 | 4;
     private static final int NFTA_CHAIN_HOOK = 4;
     private static final int NFTA_CHAIN_POLICY = 5;
     private static final int NFTA_HOOK_HOOKNUM = 1;
@@ -37,6 +42,14 @@ record ChainMessages(SortedSet<String> guarded, boolean consistent, boolean last
 
     ChainMessages {
         guarded = Collections.unmodifiableSortedSet(new TreeSet<>(guarded));
+    }
+
+    /** Builds a dump request for the chains of one family. */
+    static MemorySegment dumpRequest(Arena arena, int family) {
+        return new NetlinkBatch()
+                .message(NFT_GETCHAIN, NetlinkBatch.NLM_F_DUMP)
+                .bytes(family, 0, 0, 0)
+                .toDatagram(arena);
     }
 
     private record Attribute(int type, MemorySegment value) {}
@@ -58,7 +71,7 @@ record ChainMessages(SortedSet<String> guarded, boolean consistent, boolean last
                     Netlink.checkAck("netlink request for chains", message);
                     last = true;
                 }
-                case Netlink.NFT_NEWCHAIN -> guarded.addAll(guardedBy(message));
+                case NFT_NEWCHAIN -> guarded.addAll(guardedBy(message));
                 default -> {
                     // No other message type was requested.
                 }

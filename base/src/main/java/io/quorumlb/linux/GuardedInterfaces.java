@@ -39,7 +39,7 @@ public final class GuardedInterfaces {
     private static boolean dump(SortedSet<String> found) throws LinuxException {
         int socket = Netlink.openNetfilter();
         try (Arena arena = Arena.ofConfined()) {
-            Libc.send(socket, Netlink.chainsRequest(arena, NFPROTO_NETDEV));
+            Libc.send(socket, ChainMessages.dumpRequest(arena, NFPROTO_NETDEV));
             MemorySegment buffer = arena.allocate(Netlink.RECEIVE_BYTES, 8);
             boolean consistent = true;
             while (true) {

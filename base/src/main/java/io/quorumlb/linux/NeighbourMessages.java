@@ -7,6 +7,7 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Ipv6Address;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +21,41 @@ import java.util.Optional;
  * @param last true if a dump ends here, or a request was acknowledged
  */
 record NeighbourMessages(List<KernelNeighbour> neighbours, boolean consistent, boolean last) {
+    static final int NDMSG_BYTES = 12;
+    static final int RTM_NEWNEIGH = 28;
+    static final int NDA_DST = 1;
+
+    private static final int RTM_GETNEIGH = 30;
+    private static final int NDA_LLADDR = 2;
+
     NeighbourMessages {
         neighbours = List.copyOf(neighbours);
+    }
+
+    /** Builds a dump request for the neighbours of all address families. */
+    static MemorySegment dumpRequest(Arena arena) {
+        return new NetlinkBatch()
+                .message(RTM_GETNEIGH, NetlinkBatch.NLM_F_DUMP)
+                .bytes(Netlink.AF_UNSPEC)
+                .bytes(new int[NDMSG_BYTES - 1])
+                .toDatagram(arena);
+    }
+
+    /** Builds a request that creates or replaces a neighbour entry and is acknowledged. */
+    static MemorySegment replaceRequest(Arena arena, KernelNeighbour entry) {
+        byte[] mac = new byte[Netlink.MAC_BYTES];
+        for (int i = 0; i < mac.length; i++) {
+            mac[i] = (byte) (entry.mac() >>> (Byte.SIZE * (mac.length - 1 - i)));
+        }
+        return new NetlinkBatch()
+                .message(RTM_NEWNEIGH, NetlinkBatch.NLM_F_ACK | NetlinkBatch.NLM_F_CREATE | NetlinkBatch.NLM_F_REPLACE)
+                .bytes(Netlink.family(entry.address()), 0, 0, 0)
+                .number(entry.interfaceIndex())
+                .shortNumber(entry.state().bits())
+                .bytes(0, 0)
+                .attribute(NDA_DST, entry.address().bytes())
+                .attribute(NDA_LLADDR, mac)
+                .toDatagram(arena);
     }
 
     /**
@@ -41,7 +75,7 @@ record NeighbourMessages(List<KernelNeighbour> neighbours, boolean consistent, b
                     Netlink.checkAck("netlink request for neighbours", message);
                     last = true;
                 }
-                case Netlink.RTM_NEWNEIGH -> neighbour(message).ifPresent(found::add);
+                case RTM_NEWNEIGH -> neighbour(message).ifPresent(found::add);
                 default -> {
                     // Other messages carry no usable MAC address.
                 }
@@ -51,21 +85,20 @@ record NeighbourMessages(List<KernelNeighbour> neighbours, boolean consistent, b
     }
 
     private static Optional<KernelNeighbour> neighbour(MemorySegment message) {
-        if (message.byteSize() < Netlink.HEADER_BYTES + Netlink.NDMSG_BYTES) {
+        if (message.byteSize() < Netlink.HEADER_BYTES + NDMSG_BYTES) {
             return Optional.empty();
         }
         int interfaceIndex = message.get(JAVA_INT_UNALIGNED, Netlink.HEADER_BYTES + 4L);
         int state = Short.toUnsignedInt(message.get(JAVA_SHORT_UNALIGNED, Netlink.HEADER_BYTES + 8L));
         Optional<IpAddress> address = switch (message.get(JAVA_BYTE, Netlink.HEADER_BYTES)) {
             case Netlink.AF_INET ->
-                attribute(message, Netlink.NDA_DST, Integer.BYTES)
+                attribute(message, NDA_DST, Integer.BYTES)
                         .map(value -> new Ipv4Address((int) number(value, 0, Integer.BYTES)));
-            case Netlink.AF_INET6 ->
-                attribute(message, Netlink.NDA_DST, 2 * Long.BYTES).flatMap(NeighbourMessages::ipv6);
+            case Netlink.AF_INET6 -> attribute(message, NDA_DST, 2 * Long.BYTES).flatMap(NeighbourMessages::ipv6);
             default -> Optional.empty();
         };
-        Optional<Long> mac = attribute(message, Netlink.NDA_LLADDR, Netlink.MAC_BYTES)
-                .map(value -> number(value, 0, Netlink.MAC_BYTES));
+        Optional<Long> mac =
+                attribute(message, NDA_LLADDR, Netlink.MAC_BYTES).map(value -> number(value, 0, Netlink.MAC_BYTES));
         return address.flatMap(
                 known -> mac.map(value -> new KernelNeighbour(interfaceIndex, known, value, NeighbourState.of(state))));
     }
@@ -79,7 +112,7 @@ record NeighbourMessages(List<KernelNeighbour> neighbours, boolean consistent, b
 
     /** Returns the value of an attribute that has exactly the given size. */
     private static Optional<MemorySegment> attribute(MemorySegment message, int attributeType, int bytes) {
-        long offset = Netlink.HEADER_BYTES + Netlink.NDMSG_BYTES;
+        long offset = Netlink.HEADER_BYTES + NDMSG_BYTES;
         while (offset + Netlink.ATTRIBUTE_HEADER_BYTES <= message.byteSize()) {
             int length = Short.toUnsignedInt(message.get(JAVA_SHORT_UNALIGNED, offset));
             int type = Short.toUnsignedInt(message.get(JAVA_SHORT_UNALIGNED, offset + 2));

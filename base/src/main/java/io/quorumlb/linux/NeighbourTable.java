@@ -36,7 +36,7 @@ public final class NeighbourTable {
     public static void replace(KernelNeighbour entry) throws LinuxException {
         int socket = Netlink.open();
         try (Arena arena = Arena.ofConfined()) {
-            Libc.send(socket, Netlink.replaceRequest(arena, entry));
+            Libc.send(socket, NeighbourMessages.replaceRequest(arena, entry));
             MemorySegment buffer = arena.allocate(Netlink.RECEIVE_BYTES, 8);
             boolean acknowledged = false;
             while (!acknowledged) {
@@ -52,7 +52,7 @@ public final class NeighbourTable {
     private static Optional<List<KernelNeighbour>> dump() throws LinuxException {
         int socket = Netlink.open();
         try (Arena arena = Arena.ofConfined()) {
-            Libc.send(socket, Netlink.dumpRequest(arena));
+            Libc.send(socket, NeighbourMessages.dumpRequest(arena));
             MemorySegment buffer = arena.allocate(Netlink.RECEIVE_BYTES, 8);
             List<KernelNeighbour> found = new ArrayList<>();
             boolean consistent = true;

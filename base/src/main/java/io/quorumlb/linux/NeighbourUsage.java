@@ -89,7 +89,7 @@ public record NeighbourUsage(long entries, long softLimit, long hardLimit, long 
                 .number(route.number(RTA_OIF))
                 .number(0)
                 .attribute(
-                        Netlink.NDA_DST,
+                        NeighbourMessages.NDA_DST,
                         route.find(RTA_GATEWAY).isPresent() ? route.bytes(RTA_GATEWAY) : destination.bytes());
         try {
             return !NetlinkDump.read("looking up the next hop to " + destination, request)

@@ -47,6 +47,11 @@ final class NetlinkBatch {
         return this;
     }
 
+    NetlinkBatch shortNumber(int value) {
+        out.putShort((short) value);
+        return this;
+    }
+
     NetlinkBatch attribute(int type, byte[] value) {
         out.putShort((short) (Netlink.ATTRIBUTE_HEADER_BYTES + value.length)).putShort((short) type);
         out.put(value);

@@ -18,6 +18,9 @@ import java.util.OptionalInt;
  * read; any thread may send.
  */
 public final class PacketSocket implements Pollable, AutoCloseable {
+    /** The first two bytes of a mark probe's destination MAC address. Other loopback frames have zeros there. */
+    static final int MARK_PROBE_PREFIX = 0x0251;
+
     private static final int AF_PACKET = 17;
     private static final int SOCK_RAW = 3;
     private static final int SOCK_CLOEXEC = 0x80000;
@@ -51,9 +54,9 @@ public final class PacketSocket implements Pollable, AutoCloseable {
         ECHO_REPLY(0x0800),
         /** ICMPv6 echo replies without extension headers. */
         ECHO_REPLY_V6(0x86dd),
-        /** The IPv4 frames of {@link SlotMarkProbe}. */
+        /** IPv4 frames whose destination starts with {@link #MARK_PROBE_PREFIX}. */
         MARK_PROBE(0x0800),
-        /** Its IPv6 frames. */
+        /** The same for IPv6. */
         MARK_PROBE_V6(0x86dd);
 
         private final int etherType;
@@ -84,7 +87,7 @@ public final class PacketSocket implements Pollable, AutoCloseable {
                 case ECHO_REPLY -> List.of(octet(23, 1), octet(34, 0));
                 case ECHO_REPLY_V6 -> List.of(octet(20, 58), octet(54, 129));
                 case MARK_PROBE, MARK_PROBE_V6 ->
-                    List.of(octet(0, SlotMarkProbe.DESTINATION >>> 8), octet(1, SlotMarkProbe.DESTINATION & 0xff));
+                    List.of(octet(0, MARK_PROBE_PREFIX >>> 8), octet(1, MARK_PROBE_PREFIX & 0xff));
             };
             Libc.setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, filter(arena, conditions));
             enlargeBuffer(socket, arena);

@@ -1,7 +1,7 @@
 package io.quorumlb.linux;
 
 /** A socket that {@link Poller} can poll. */
-public sealed interface Pollable permits ChangeSubscription, NeighbourSubscription, PacketSocket {
+public interface Pollable {
     /** Returns the file descriptor. */
     int descriptor();
 }

@@ -13,9 +13,6 @@ import java.util.TreeSet;
  * source MAC address. The network stack discards them, because they are addressed to another host.
  */
 public final class SlotMarkProbe {
-    /** The first two bytes of the frames' destination MAC address. Other loopback frames have zeros there. */
-    static final int DESTINATION = 0x0251;
-
     private static final NftTable TABLE = new NftTable("quorumlb_fingerprint");
     private static final String LOOPBACK = "lo";
     private static final int SOURCE_AT = 6;
@@ -32,7 +29,7 @@ public final class SlotMarkProbe {
      */
     public static synchronized List<Integer> measure(List<byte[]> frames) throws LinuxException {
         byte[] destination = ByteBuffer.allocate(Netlink.MAC_BYTES)
-                .putShort((short) DESTINATION)
+                .putShort((short) PacketSocket.MARK_PROBE_PREFIX)
                 .array();
         int register = SlotMarkRule.MARK_REGISTER;
         List<List<NftExpression>> rules = SlotMarkRule.rules(

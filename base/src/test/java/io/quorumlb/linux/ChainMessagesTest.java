@@ -63,7 +63,7 @@ class ChainMessagesTest {
 
     private static byte[] chain(int hook, int policy, byte[]... devices) {
         return message(
-                Netlink.NFT_NEWCHAIN,
+                ChainMessages.NFT_NEWCHAIN,
                 join(
                         text(1, "guard"),
                         text(3, "ingress"),
@@ -90,7 +90,7 @@ class ChainMessagesTest {
                 chain(INGRESS, DROP, text(3, "x-p3")),
                 chain(INGRESS, ACCEPT, text(3, "x-lenient")),
                 chain(EGRESS, DROP, text(3, "x-egress")),
-                message(Netlink.NFT_NEWCHAIN, text(3, "not a base chain"))));
+                message(ChainMessages.NFT_NEWCHAIN, text(3, "not a base chain"))));
         assertEquals(new TreeSet<>(List.of("x-uplink", "x-p2", "x-p3")), read.guarded());
         assertEquals(false, read.last());
     }

@@ -27,7 +27,7 @@ class NeighbourMessagesTest {
     void encodedMessageRoundTrips(String address) throws LinuxException {
         try (Arena arena = Arena.ofConfined()) {
             KernelNeighbour entry = entry(IpAddress.parse(address));
-            NeighbourMessages read = NeighbourMessages.parse(Netlink.replaceRequest(arena, entry));
+            NeighbourMessages read = NeighbourMessages.parse(NeighbourMessages.replaceRequest(arena, entry));
             assertEquals(List.of(entry), read.neighbours());
             assertTrue(read.consistent());
         }
@@ -45,7 +45,7 @@ class NeighbourMessagesTest {
     @Test
     void invalidLengthIsRejected() {
         for (int length : new int[] {0, 15, 21, Integer.MAX_VALUE, -1}) {
-            MemorySegment answer = message(Netlink.RTM_NEWNEIGH, 20);
+            MemorySegment answer = message(NeighbourMessages.RTM_NEWNEIGH, 20);
             answer.set(JAVA_INT_UNALIGNED, 0, length);
             var failure = assertThrows(LinuxException.class, () -> NeighbourMessages.parse(answer));
             assertEquals(Errno.EPROTO, failure.errno());
@@ -55,8 +55,8 @@ class NeighbourMessagesTest {
     @Test
     void ipv4MappedAddressIsIgnored() throws LinuxException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment request = Netlink.replaceRequest(arena, entry(new Ipv6Address(0, 1)));
-            int address = Netlink.HEADER_BYTES + Netlink.NDMSG_BYTES + Netlink.ATTRIBUTE_HEADER_BYTES;
+            MemorySegment request = NeighbourMessages.replaceRequest(arena, entry(new Ipv6Address(0, 1)));
+            int address = Netlink.HEADER_BYTES + NeighbourMessages.NDMSG_BYTES + Netlink.ATTRIBUTE_HEADER_BYTES;
             request.set(JAVA_SHORT_UNALIGNED, address + 10L, (short) -1);
             assertEquals(List.of(), NeighbourMessages.parse(request).neighbours());
         }

@@ -125,7 +125,7 @@ class NetlinkFuzzTest extends FuzzTarget {
 
     private static void checkNeighbour(KernelNeighbour neighbour) {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment request = Netlink.replaceRequest(arena, neighbour);
+            MemorySegment request = NeighbourMessages.replaceRequest(arena, neighbour);
             assertEquals(
                     List.of(neighbour),
                     assertDoesNotThrow(() -> NeighbourMessages.parse(request)).neighbours());
