@@ -17,9 +17,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /** Bindings to the C library. Each method throws a {@link LinuxException} where the C function returns -1. */
-final class Libc {
+public final class Libc {
     static final int POLLFD_BYTES = 8;
-    static final int CLOCK_BOOTTIME = 7;
+    public static final int CLOCK_BOOTTIME = 7;
 
     private static final int MSG_DONTWAIT = 0x40;
     private static final int PRIO_PROCESS = 0;
@@ -96,24 +96,24 @@ final class Libc {
         }
     }
 
-    static int socket(int domain, int type, int protocol) throws LinuxException {
+    public static int socket(int domain, int type, int protocol) throws LinuxException {
         return (int) call("socket", state -> (int) SOCKET.invokeExact(state, domain, type, protocol));
     }
 
-    static void setsockopt(int socket, int level, int option, MemorySegment value) throws LinuxException {
+    public static void setsockopt(int socket, int level, int option, MemorySegment value) throws LinuxException {
         var _ = call("setsockopt", state ->
                 (int) SETSOCKOPT.invokeExact(state, socket, level, option, value, (int) value.byteSize()));
     }
 
-    static void send(int socket, MemorySegment bytes) throws LinuxException {
+    public static void send(int socket, MemorySegment bytes) throws LinuxException {
         var _ = call("send", state -> (long) SEND.invokeExact(state, socket, bytes, bytes.byteSize(), 0));
     }
 
-    static void bind(int socket, MemorySegment address) throws LinuxException {
+    public static void bind(int socket, MemorySegment address) throws LinuxException {
         var _ = call("bind", state -> (int) BIND.invokeExact(state, socket, address, (int) address.byteSize()));
     }
 
-    static void connect(int socket, MemorySegment address) throws LinuxException {
+    public static void connect(int socket, MemorySegment address) throws LinuxException {
         var _ = call("connect", state -> (int) CONNECT.invokeExact(state, socket, address, (int) address.byteSize()));
     }
 
@@ -137,7 +137,7 @@ final class Libc {
     }
 
     /** Returns the number of bytes received, or empty if no data is available. */
-    static OptionalInt recvNonBlocking(int socket, MemorySegment buffer) throws LinuxException {
+    public static OptionalInt recvNonBlocking(int socket, MemorySegment buffer) throws LinuxException {
         try {
             return OptionalInt.of(recv(socket, buffer, MSG_DONTWAIT));
         } catch (LinuxException failed) {
@@ -149,7 +149,7 @@ final class Libc {
     }
 
     /** Returns the number of bytes received. Retries on EINTR. */
-    static int recv(int socket, MemorySegment buffer) throws LinuxException {
+    public static int recv(int socket, MemorySegment buffer) throws LinuxException {
         return recv(socket, buffer, 0);
     }
 
@@ -163,22 +163,22 @@ final class Libc {
         });
     }
 
-    static void close(int socket) throws LinuxException {
+    public static void close(int socket) throws LinuxException {
         var _ = call("close", state -> (int) CLOSE.invokeExact(state, socket));
     }
 
     /** Calls ioctl(2). The kernel reads and fills the memory that the argument points to. */
-    static void ioctl(int socket, long request, MemorySegment argument) throws LinuxException {
+    public static void ioctl(int socket, long request, MemorySegment argument) throws LinuxException {
         var _ = call("ioctl", state -> (int) IOCTL.invokeExact(state, socket, request, argument));
     }
 
     /** Sets the nice value of the calling thread, -20..19. */
-    static void setpriority(int nice) throws LinuxException {
+    public static void setpriority(int nice) throws LinuxException {
         var _ = call("setpriority", state -> (int) SETPRIORITY.invokeExact(state, PRIO_PROCESS, 0, nice));
     }
 
     /** Returns the time of a clock, in nanoseconds. */
-    static long clockGettime(int clock) throws LinuxException {
+    public static long clockGettime(int clock) throws LinuxException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment timespec = arena.allocate(JAVA_LONG, 2);
             var _ = call("clock_gettime", state -> (int) CLOCK_GETTIME.invokeExact(state, clock, timespec));
@@ -186,7 +186,7 @@ final class Libc {
         }
     }
 
-    static int ifNametoindex(String name) throws LinuxException {
+    public static int ifNametoindex(String name) throws LinuxException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment text = arena.allocateFrom(name);
             return (int) call("if_nametoindex(" + name + ")", state -> {
@@ -197,7 +197,7 @@ final class Libc {
     }
 
     /** Returns a user's ID. Synchronised because getpwnam(3) returns a static buffer. */
-    static synchronized OptionalLong getpwnam(String name) {
+    public static synchronized OptionalLong getpwnam(String name) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(CALL_STATE);
             MemorySegment found = (MemorySegment) GETPWNAM.invokeExact(state, arena.allocateFrom(name));

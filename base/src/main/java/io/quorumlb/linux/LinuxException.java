@@ -17,7 +17,7 @@ public final class LinuxException extends Exception {
      * @param call name of the call, for example {@code socket}
      * @param errno error number, positive
      */
-    LinuxException(String call, int errno) {
+    public LinuxException(String call, int errno) {
         super(call + " failed: " + Errno.describe(errno));
         this.call = call;
         this.errno = errno;

@@ -1,7 +1,4 @@
-/**
- * Linux system calls through the foreign function API: netlink, packet sockets, ethtool, clocks and systemd
- * notification.
- */
+/** Calls the C library through the foreign function API, reports its errors, and polls sockets. */
 @NullMarked
 package io.quorumlb.linux;
 

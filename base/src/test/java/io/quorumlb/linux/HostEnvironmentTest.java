@@ -3,6 +3,8 @@ package io.quorumlb.linux;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.quorumlb.linux.network.Offload;
+import io.quorumlb.linux.nftables.GuardedInterfaces;
 import io.quorumlb.testing.Namespace;
 import io.quorumlb.testing.OvsTools;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.quorumlb.ovs.install;
 
-import io.quorumlb.linux.KernelConntrack;
+import io.quorumlb.linux.datapath.KernelConntrack;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;

@@ -1,10 +1,10 @@
 package io.quorumlb.ovs.install;
 
-import io.quorumlb.linux.ChangeSubscription;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.Poller;
-import io.quorumlb.linux.SlotMarkProbe;
-import io.quorumlb.linux.SlotMarkRule;
+import io.quorumlb.linux.network.ChangeSubscription;
+import io.quorumlb.linux.nftables.SlotMarkProbe;
+import io.quorumlb.linux.nftables.SlotMarkRule;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.SlotMark;
 import io.quorumlb.net.TunnelType;

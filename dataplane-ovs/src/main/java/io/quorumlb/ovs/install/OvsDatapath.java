@@ -1,7 +1,7 @@
 package io.quorumlb.ovs.install;
 
-import io.quorumlb.linux.KernelConntrack;
 import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.datapath.KernelConntrack;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;

@@ -1,9 +1,9 @@
 package io.quorumlb.ovs.neighbour;
 
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.NetworkInterfaces;
-import io.quorumlb.linux.PacketSocket;
 import io.quorumlb.linux.Pollable;
+import io.quorumlb.linux.network.NetworkInterfaces;
+import io.quorumlb.linux.socket.PacketSocket;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;

@@ -1,11 +1,11 @@
 package io.quorumlb.ovs.neighbour;
 
-import io.quorumlb.linux.KernelNeighbour;
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.NeighbourSubscription;
-import io.quorumlb.linux.NeighbourTable;
 import io.quorumlb.linux.Pollable;
 import io.quorumlb.linux.Poller;
+import io.quorumlb.linux.neighbour.KernelNeighbour;
+import io.quorumlb.linux.neighbour.NeighbourSubscription;
+import io.quorumlb.linux.neighbour.NeighbourTable;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.packet.NeighbourRequest;

@@ -1,10 +1,10 @@
 package io.quorumlb.ovs.neighbour;
 
-import io.quorumlb.linux.KernelNeighbour;
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.NeighbourState;
-import io.quorumlb.linux.NeighbourTable;
-import io.quorumlb.linux.NetworkInterfaces;
+import io.quorumlb.linux.neighbour.KernelNeighbour;
+import io.quorumlb.linux.neighbour.NeighbourState;
+import io.quorumlb.linux.neighbour.NeighbourTable;
+import io.quorumlb.linux.network.NetworkInterfaces;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.packet.NeighbourEntry;

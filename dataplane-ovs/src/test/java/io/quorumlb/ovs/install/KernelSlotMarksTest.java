@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.linux.SlotMarkRule;
+import io.quorumlb.linux.nftables.SlotMarkRule;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.Flow;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.linux.KernelNeighbour;
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.NeighbourState;
-import io.quorumlb.linux.NeighbourTable;
-import io.quorumlb.linux.NetworkInterfaces;
+import io.quorumlb.linux.neighbour.KernelNeighbour;
+import io.quorumlb.linux.neighbour.NeighbourState;
+import io.quorumlb.linux.neighbour.NeighbourTable;
+import io.quorumlb.linux.network.NetworkInterfaces;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.testing.Await;

@@ -2,8 +2,8 @@ package io.quorumlb.ovs.testbed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlb.linux.KernelConntrack;
-import io.quorumlb.linux.SharedInterface;
+import io.quorumlb.linux.datapath.KernelConntrack;
+import io.quorumlb.linux.redirect.SharedInterface;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.ConntrackZones;

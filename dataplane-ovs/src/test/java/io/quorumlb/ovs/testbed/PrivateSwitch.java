@@ -1,6 +1,6 @@
 package io.quorumlb.ovs.testbed;
 
-import io.quorumlb.linux.ConntrackSysctl;
+import io.quorumlb.linux.datapath.ConntrackSysctl;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.testing.Namespace;
 import io.quorumlb.testing.OvsTools;

@@ -1,6 +1,6 @@
 package io.quorumlb.ovs.testbed;
 
-import io.quorumlb.linux.KernelConntrack;
+import io.quorumlb.linux.datapath.KernelConntrack;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.PoolDefinition;

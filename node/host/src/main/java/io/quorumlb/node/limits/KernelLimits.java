@@ -1,7 +1,7 @@
 package io.quorumlb.node.limits;
 
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.NeighbourUsage;
+import io.quorumlb.linux.neighbour.NeighbourUsage;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.flow.DatapathType;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.limits;
 
-import io.quorumlb.linux.NeighbourUsage;
+import io.quorumlb.linux.neighbour.NeighbourUsage;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.flow.DatapathType;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.limits;
 
-import io.quorumlb.linux.Sysctls;
+import io.quorumlb.linux.system.Sysctls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

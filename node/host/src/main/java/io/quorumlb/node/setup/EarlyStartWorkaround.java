@@ -1,8 +1,8 @@
 package io.quorumlb.node.setup;
 
-import io.quorumlb.linux.BootTime;
-import io.quorumlb.linux.KernelDatapath;
 import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.datapath.KernelDatapath;
+import io.quorumlb.linux.system.BootTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.quorumlb.node.setup;
 
-import io.quorumlb.linux.InterfaceAddresses;
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.Route;
-import io.quorumlb.linux.Routes;
+import io.quorumlb.linux.network.InterfaceAddresses;
+import io.quorumlb.linux.network.Route;
+import io.quorumlb.linux.network.Routes;
 import io.quorumlb.net.InterfacePrefix;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -1,9 +1,9 @@
 package io.quorumlb.node.setup;
 
-import io.quorumlb.linux.InterfaceAddresses;
-import io.quorumlb.linux.LinkSettings;
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.Offload;
+import io.quorumlb.linux.network.InterfaceAddresses;
+import io.quorumlb.linux.network.LinkSettings;
+import io.quorumlb.linux.network.Offload;
 import io.quorumlb.net.InterfacePrefix;
 import java.io.IOException;
 import java.util.Collections;

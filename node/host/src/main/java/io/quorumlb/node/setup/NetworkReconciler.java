@@ -1,8 +1,8 @@
 package io.quorumlb.node.setup;
 
-import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.NetworkInterfaces;
+import io.quorumlb.linux.datapath.ConntrackSysctl;
+import io.quorumlb.linux.network.NetworkInterfaces;
 import io.quorumlb.net.TunnelType;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import io.quorumlb.ovs.flow.ConntrackZones;

@@ -1,10 +1,10 @@
 package io.quorumlb.node.setup;
 
-import io.quorumlb.linux.ConntrackSysctl;
-import io.quorumlb.linux.InterfaceAddresses;
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.Offload;
-import io.quorumlb.linux.ReceiveBuffers;
+import io.quorumlb.linux.datapath.ConntrackSysctl;
+import io.quorumlb.linux.datapath.ReceiveBuffers;
+import io.quorumlb.linux.network.InterfaceAddresses;
+import io.quorumlb.linux.network.Offload;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.TunnelType;
 import io.quorumlb.ovs.flow.DatapathType;

@@ -1,8 +1,8 @@
 package io.quorumlb.node.setup;
 
-import io.quorumlb.linux.Offload;
-import io.quorumlb.linux.Route;
-import io.quorumlb.linux.SharedInterface;
+import io.quorumlb.linux.network.Offload;
+import io.quorumlb.linux.network.Route;
+import io.quorumlb.linux.redirect.SharedInterface;
 import io.quorumlb.net.InterfacePrefix;
 import java.util.Arrays;
 import java.util.Collection;

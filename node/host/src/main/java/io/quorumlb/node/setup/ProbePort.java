@@ -1,7 +1,7 @@
 package io.quorumlb.node.setup;
 
-import io.quorumlb.linux.LinkSettings;
 import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.network.LinkSettings;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.setup;
 
-import io.quorumlb.linux.SharedInterface;
+import io.quorumlb.linux.redirect.SharedInterface;
 import java.util.Locale;
 
 /**

@@ -1,11 +1,11 @@
 package io.quorumlb.node.setup;
 
-import io.quorumlb.linux.GuardedInterfaces;
-import io.quorumlb.linux.IngressGuard;
-import io.quorumlb.linux.InterfaceAddresses;
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.NetworkInterfaces;
-import io.quorumlb.linux.SharedInterface;
+import io.quorumlb.linux.network.InterfaceAddresses;
+import io.quorumlb.linux.network.NetworkInterfaces;
+import io.quorumlb.linux.nftables.GuardedInterfaces;
+import io.quorumlb.linux.nftables.IngressGuard;
+import io.quorumlb.linux.redirect.SharedInterface;
 import io.quorumlb.ovs.ovsdb.DatabaseChange;
 import java.io.IOException;
 import java.util.ArrayList;

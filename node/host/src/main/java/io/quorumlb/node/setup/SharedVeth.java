@@ -1,7 +1,7 @@
 package io.quorumlb.node.setup;
 
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.Offload;
+import io.quorumlb.linux.network.Offload;
 
 /**
  * The veth pair of a shared link. The userspace datapath needs complete frames, so TX checksum offload is off on the

@@ -1,14 +1,14 @@
 package io.quorumlb.node.setup;
 
-import io.quorumlb.linux.IngressGuard;
-import io.quorumlb.linux.InterfaceAddresses;
-import io.quorumlb.linux.LinkSettings;
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.Offload;
-import io.quorumlb.linux.Route;
-import io.quorumlb.linux.Routes;
-import io.quorumlb.linux.SharedInterface;
-import io.quorumlb.linux.SlotMarkRule;
+import io.quorumlb.linux.network.InterfaceAddresses;
+import io.quorumlb.linux.network.LinkSettings;
+import io.quorumlb.linux.network.Offload;
+import io.quorumlb.linux.network.Route;
+import io.quorumlb.linux.network.Routes;
+import io.quorumlb.linux.nftables.IngressGuard;
+import io.quorumlb.linux.nftables.SlotMarkRule;
+import io.quorumlb.linux.redirect.SharedInterface;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.ovsdb.DatabaseChange;

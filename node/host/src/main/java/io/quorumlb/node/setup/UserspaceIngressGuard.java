@@ -1,8 +1,8 @@
 package io.quorumlb.node.setup;
 
-import io.quorumlb.linux.GuardedInterfaces;
-import io.quorumlb.linux.IngressGuard;
 import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.nftables.GuardedInterfaces;
+import io.quorumlb.linux.nftables.IngressGuard;
 
 /**
  * Hides the frames of the userspace datapath's ports from the host's network stack, which would otherwise send resets

@@ -13,8 +13,8 @@ import static io.quorumlb.node.limits.KernelLimit.TC_BUCKET;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.linux.NeighbourUsage;
-import io.quorumlb.linux.Sysctls;
+import io.quorumlb.linux.neighbour.NeighbourUsage;
+import io.quorumlb.linux.system.Sysctls;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;

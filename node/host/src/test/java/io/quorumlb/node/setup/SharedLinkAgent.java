@@ -1,7 +1,7 @@
 package io.quorumlb.node.setup;
 
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.SharedInterface;
+import io.quorumlb.linux.redirect.SharedInterface;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import io.quorumlb.ovs.flow.ConntrackZones;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.cli;
 
 import io.quorumlb.consensus.model.IpPrefix;
-import io.quorumlb.linux.Route;
+import io.quorumlb.linux.network.Route;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;

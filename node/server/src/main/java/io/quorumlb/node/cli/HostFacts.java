@@ -1,8 +1,8 @@
 package io.quorumlb.node.cli;
 
-import io.quorumlb.linux.KernelDatapath;
-import io.quorumlb.linux.Route;
-import io.quorumlb.linux.Routes;
+import io.quorumlb.linux.datapath.KernelDatapath;
+import io.quorumlb.linux.network.Route;
+import io.quorumlb.linux.network.Routes;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.connection;
 
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.ThreadPriority;
+import io.quorumlb.linux.system.ThreadPriority;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;

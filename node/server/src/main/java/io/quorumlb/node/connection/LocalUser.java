@@ -3,7 +3,7 @@ package io.quorumlb.node.connection;
 import io.grpc.Attributes;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.nio.NioChannelOption;
-import io.quorumlb.linux.UserIds;
+import io.quorumlb.linux.system.UserIds;
 import java.util.Optional;
 import jdk.net.ExtendedSocketOptions;
 import jdk.net.UnixDomainPrincipal;

@@ -1,8 +1,8 @@
 package io.quorumlb.node.doctor;
 
-import io.quorumlb.linux.ConntrackSysctl;
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.ReceiveBuffers;
+import io.quorumlb.linux.datapath.ConntrackSysctl;
+import io.quorumlb.linux.datapath.ReceiveBuffers;
 import io.quorumlb.node.core.report.state.DoctorFinding;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;

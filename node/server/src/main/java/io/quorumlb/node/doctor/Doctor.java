@@ -1,6 +1,6 @@
 package io.quorumlb.node.doctor;
 
-import io.quorumlb.linux.ConntrackSysctl;
+import io.quorumlb.linux.datapath.ConntrackSysctl;
 import io.quorumlb.node.core.query.RequiredTimeouts;
 import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.state.CertificateReport;

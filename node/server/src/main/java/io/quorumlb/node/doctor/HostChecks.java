@@ -1,6 +1,6 @@
 package io.quorumlb.node.doctor;
 
-import io.quorumlb.linux.Offload;
+import io.quorumlb.linux.network.Offload;
 import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.core.report.state.DoctorFinding;
 import io.quorumlb.node.core.report.state.FindingCode;

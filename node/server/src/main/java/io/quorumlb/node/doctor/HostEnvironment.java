@@ -1,7 +1,7 @@
 package io.quorumlb.node.doctor;
 
-import io.quorumlb.linux.ConntrackSysctl;
-import io.quorumlb.linux.Offload;
+import io.quorumlb.linux.datapath.ConntrackSysctl;
+import io.quorumlb.linux.network.Offload;
 import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.proto.v1.AuditRecord;
 import java.nio.file.Path;

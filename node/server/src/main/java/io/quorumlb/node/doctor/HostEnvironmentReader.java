@@ -1,9 +1,9 @@
 package io.quorumlb.node.doctor;
 
-import io.quorumlb.linux.ConntrackSysctl;
-import io.quorumlb.linux.GuardedInterfaces;
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.Offload;
+import io.quorumlb.linux.datapath.ConntrackSysctl;
+import io.quorumlb.linux.network.Offload;
+import io.quorumlb.linux.nftables.GuardedInterfaces;
 import io.quorumlb.node.announce.BirdHealthCheck;
 import io.quorumlb.node.doctor.HostEnvironment.DiskSpace;
 import java.io.IOException;

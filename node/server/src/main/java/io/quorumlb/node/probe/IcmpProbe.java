@@ -1,7 +1,7 @@
 package io.quorumlb.node.probe;
 
-import io.quorumlb.linux.EchoSocket;
 import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.socket.EchoSocket;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.probe;
 
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.NeighbourUsage;
+import io.quorumlb.linux.neighbour.NeighbourUsage;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.health.state.ProbeAttempt;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.runtime;
 
-import io.quorumlb.linux.KernelConntrack;
+import io.quorumlb.linux.datapath.KernelConntrack;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.runtime;
 
-import io.quorumlb.linux.Route;
-import io.quorumlb.linux.Routes;
+import io.quorumlb.linux.network.Route;
+import io.quorumlb.linux.network.Routes;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.network.state.HostRoutes;

@@ -1,7 +1,7 @@
 package io.quorumlb.node.runtime;
 
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.MulticastGroups;
+import io.quorumlb.linux.redirect.MulticastGroups;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Ipv6Address;

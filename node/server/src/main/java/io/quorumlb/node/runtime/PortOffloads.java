@@ -1,7 +1,7 @@
 package io.quorumlb.node.runtime;
 
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.Offload;
+import io.quorumlb.linux.network.Offload;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.BridgeTypes;
 import io.quorumlb.ovs.install.PortType;

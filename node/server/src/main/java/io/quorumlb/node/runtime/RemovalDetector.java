@@ -2,7 +2,7 @@ package io.quorumlb.node.runtime;
 
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.linux.BootTime;
+import io.quorumlb.linux.system.BootTime;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;

@@ -1,8 +1,8 @@
 package io.quorumlb.node.runtime;
 
-import io.quorumlb.linux.InterfaceAddresses;
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.SharedInterface;
+import io.quorumlb.linux.network.InterfaceAddresses;
+import io.quorumlb.linux.redirect.SharedInterface;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.network.state.SharedLinkView;
 import io.quorumlb.node.core.state.NodeEffect;

@@ -1,6 +1,6 @@
 package io.quorumlb.node.runtime;
 
-import io.quorumlb.linux.BootTime;
+import io.quorumlb.linux.system.BootTime;
 import io.quorumlb.node.core.install.NodeSweepRules;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.ovs.install.ClientSweeper;

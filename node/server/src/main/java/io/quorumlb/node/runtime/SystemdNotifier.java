@@ -1,7 +1,7 @@
 package io.quorumlb.node.runtime;
 
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.NotificationSocket;
+import io.quorumlb.linux.system.NotificationSocket;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.linux.IngressGuard;
-import io.quorumlb.linux.SlotMarkRule;
+import io.quorumlb.linux.nftables.IngressGuard;
+import io.quorumlb.linux.nftables.SlotMarkRule;
 import io.quorumlb.node.doctor.SavedRulesetFindings;
 import io.quorumlb.node.setup.SavedRuleset;
 import io.quorumlb.proto.v1.Examination;

@@ -2,8 +2,8 @@ package io.quorumlb.node.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlb.linux.ConntrackSysctl;
-import io.quorumlb.linux.ReceiveBuffers;
+import io.quorumlb.linux.datapath.ConntrackSysctl;
+import io.quorumlb.linux.datapath.ReceiveBuffers;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.testing.Namespace;

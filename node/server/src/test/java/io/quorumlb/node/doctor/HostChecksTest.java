@@ -3,7 +3,7 @@ package io.quorumlb.node.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.model.PeerTls;
-import io.quorumlb.linux.Offload;
+import io.quorumlb.linux.network.Offload;
 import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.doctor.HostEnvironment.ClockStep;
 import io.quorumlb.node.doctor.HostEnvironment.DiskSpace;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.linux.ConntrackSysctl;
+import io.quorumlb.linux.datapath.ConntrackSysctl;
 import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.doctor.HostEnvironment.DiskSpace;
 import java.io.IOException;

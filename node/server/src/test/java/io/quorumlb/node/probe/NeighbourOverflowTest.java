@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.monitor.MonitorCheck;
-import io.quorumlb.linux.NeighbourUsage;
+import io.quorumlb.linux.neighbour.NeighbourUsage;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;

@@ -2,7 +2,7 @@ package io.quorumlb.node.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.linux.Route;
+import io.quorumlb.linux.network.Route;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;

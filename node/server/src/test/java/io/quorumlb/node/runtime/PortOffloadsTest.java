@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.Offload;
+import io.quorumlb.linux.network.Offload;
 import io.quorumlb.ovs.install.BridgeTypes;
 import io.quorumlb.testing.OvsTools;
 import java.io.IOException;

@@ -71,6 +71,9 @@ class ArchitectureTest {
             "io.quorumlb.node.dev.DevProgram",
             "io.quorumlb.node.runtime.LogQuota"));
 
+    /** Classes of which other packages use only constants. The compiler inlines those, so ArchUnit sees no use. */
+    private static final List<String> CONSTANTS = List.of("io.quorumlb.linux.Errno");
+
     private static final Pattern VAGUE_NAMES =
             Pattern.compile(".*(Impl|(?<!Key|Trust|TrustAll)Manager|Helper|Utils?|Base)|Abstract.*");
 
@@ -125,16 +128,31 @@ class ArchitectureTest {
         // A running controller uses neither.
         List<String> starters = List.of("io.quorumlb.node.setup.Systemctl", "io.quorumlb.node.cli.FirewallCommand");
         assertNone(
-                "only the linux package uses foreign memory, and only Systemctl and FirewallCommand start processes",
+                "only the linux packages use foreign memory, and only Systemctl and FirewallCommand start processes",
                 ProductClasses.classes().stream()
                         .flatMap(type -> ProductClasses.targets(type)
                                 .map(JavaClass::getName)
                                 .filter(name -> (name.startsWith("java.lang.ProcessBuilder")
                                                 && !starters.contains(type.getName()))
-                                        || (name.startsWith("java.lang.foreign.")
-                                                && !ProductClasses.packageOf(type)
-                                                        .equals("linux")))
+                                        || (name.startsWith("java.lang.foreign.") && !isLinux(type)))
                                 .map(name -> at(type, name))));
+    }
+
+    @Test
+    void libcAndNetlinkAreUsedOnlyInLinux() {
+        assertNone(
+                "only the linux packages call the C library and exchange netlink messages",
+                ProductClasses.classes().stream()
+                        .filter(type -> !isLinux(type))
+                        .flatMap(type -> ProductClasses.targets(type)
+                                .map(JavaClass::getName)
+                                .filter(name -> name.equals("io.quorumlb.linux.Libc")
+                                        || name.startsWith("io.quorumlb.linux.netlink."))
+                                .map(name -> at(type, name))));
+    }
+
+    private static boolean isLinux(JavaClass type) {
+        return type.getName().startsWith("io.quorumlb.linux.");
     }
 
     @Test
@@ -200,7 +218,7 @@ class ArchitectureTest {
 
     @Test
     void aPublicTypeIsUsedByAnotherPackage() {
-        SortedSet<String> used = new TreeSet<>();
+        SortedSet<String> used = new TreeSet<>(CONSTANTS);
         Stream.concat(ProductClasses.classes().stream(), ProductClasses.tests().stream())
                 .forEach(type -> Stream.concat(ProductClasses.targets(type), ProductClasses.passed(type))
                         .filter(ProductClasses::ours)

@@ -213,7 +213,11 @@ final class PackageTable {
         shell("ovs.openflow", "ovs.flow", "net").with(NETTY, SLF4J);
         shell("ovs.ovsdb", "ovs.flow", "net").with(NETTY, JACKSON);
         shell("ovs.unixctl").with(NETTY, JACKSON, SLF4J);
-        shell("linux", "net");
+        shell("linux");
+        for (String subject :
+                List.of("system", "netlink", "network", "neighbour", "socket", "nftables", "redirect", "datapath")) {
+            shell("linux." + subject, "linux", "net");
+        }
         shell("ovs.neighbour", "linux", "ovs.flow", "ovs.packet", "maglev", "net");
         shell(
                         "ovs.install",

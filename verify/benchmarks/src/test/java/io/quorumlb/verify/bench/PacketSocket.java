@@ -7,7 +7,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.NetworkInterfaces;
+import io.quorumlb.linux.network.NetworkInterfaces;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;

@@ -1,0 +1,157 @@
+package io.quorumlb.linux.nftables;
+
+import io.quorumlb.linux.netlink.Netlink;
+import io.quorumlb.linux.netlink.NetlinkAttributes;
+import io.quorumlb.linux.netlink.NetlinkBatch;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * One instruction of an nftables rule (linux/netfilter/nf_tables.h). Registers are the 32-bit ones, 0..15; a longer
+ * value continues in the following registers.
+ */
+final class NftExpression {
+    static final int LINK_HEADER = 0;
+    static final int NETWORK_HEADER = 1;
+    static final int TRANSPORT_HEADER = 2;
+    static final int META_PROTOCOL = 1;
+    static final int META_MARK = 3;
+
+    private static final int NFTA_EXPR_NAME = 1;
+    private static final int NFTA_EXPR_DATA = 2;
+    private static final int NFTA_DATA_VALUE = 1;
+    private static final int NFTA_DATA_VERDICT = 2;
+    private static final int NFTA_VERDICT_CODE = 1;
+    private static final int NFT_REG_VERDICT = 0;
+    private static final int NFT_REG_1 = 1;
+    private static final int NFT_REG32_00 = 8;
+    private static final int NFT_CMP_EQ = 0;
+    private static final int NFT_BITWISE_LSHIFT = 1;
+
+    private final String name;
+
+    /** By attribute type. Each expression numbers its attributes itself; the factories' parameters name them. */
+    private final SortedMap<Integer, byte[]> attributes = new TreeMap<>();
+
+    private NftExpression(String name) {
+        this.name = name;
+    }
+
+    static NftExpression loadMeta(int key, int to) {
+        return new NftExpression("meta").register(1, to).number(2, key);
+    }
+
+    static NftExpression storeMeta(int key, int from) {
+        return new NftExpression("meta").number(2, key).register(3, from);
+    }
+
+    /** Ends the rule if the packet is too short. */
+    static NftExpression loadPayload(int header, int offset, int bytes, int to) {
+        return payload(header, offset, bytes).register(1, to);
+    }
+
+    static NftExpression storePayload(int header, int offset, int bytes, int from) {
+        return payload(header, offset, bytes).register(5, from);
+    }
+
+    private static NftExpression payload(int header, int offset, int bytes) {
+        return new NftExpression("payload").number(2, header).number(3, offset).number(4, bytes);
+    }
+
+    static NftExpression loadConstant(int value, int to) {
+        return new NftExpression("immediate").register(1, to).data(2, hostOrder(value));
+    }
+
+    /** Ends the rule unless the register holds the value. */
+    static NftExpression require(int register, byte[] value) {
+        return new NftExpression("cmp")
+                .register(1, register)
+                .number(2, NFT_CMP_EQ)
+                .data(3, value);
+    }
+
+    /** Computes {@code offset + (jhash * range >> 32)}, all unsigned. */
+    static NftExpression jhash(int from, int bytes, int seed, int range, int offset, int to) {
+        return new NftExpression("hash")
+                .register(1, from)
+                .register(2, to)
+                .number(3, bytes)
+                .number(4, range)
+                .number(5, seed)
+                .number(6, offset);
+    }
+
+    static NftExpression and(int register, int mask) {
+        return bitwise(register, Integer.BYTES, register)
+                .data(4, hostOrder(mask))
+                .data(5, hostOrder(0));
+    }
+
+    /** Shifts several registers as one number, whose first register is the most significant. Needs Linux 5.6. */
+    static NftExpression shiftLeft(int from, int bytes, int bits, int to) {
+        return bitwise(from, bytes, to).number(6, NFT_BITWISE_LSHIFT).data(7, hostOrder(bits));
+    }
+
+    private static NftExpression bitwise(int from, int bytes, int to) {
+        return new NftExpression("bitwise").register(1, from).register(2, to).number(3, bytes);
+    }
+
+    /** Ends the chain. The packet still passes the hook's other chains. */
+    static NftExpression accept() {
+        var expression = new NftExpression("immediate").number(1, NFT_REG_VERDICT);
+        expression.attributes.put(2, wrap(NFTA_DATA_VERDICT, wrap(NFTA_VERDICT_CODE, networkOrder(NftChain.ACCEPT))));
+        return expression;
+    }
+
+    void write(NetlinkBatch batch) {
+        batch.attribute(NFTA_EXPR_NAME, name).nested(NFTA_EXPR_DATA, () -> attributes.forEach(batch::attribute));
+    }
+
+    /** Compares with an expression from a dump, in which the kernel adds defaults and omits some zeros. */
+    boolean matches(NetlinkAttributes dumped) {
+        NetlinkAttributes data = dumped.nested(NFTA_EXPR_DATA);
+        return dumped.text(NFTA_EXPR_NAME).equals(name)
+                && attributes.entrySet().stream()
+                        .allMatch(attribute -> Arrays.equals(
+                                attribute.getValue(),
+                                data.find(attribute.getKey()).isPresent()
+                                        ? data.bytes(attribute.getKey())
+                                        : networkOrder(0)));
+    }
+
+    /** Uses the numbering of a dump, which names every fourth register by its 128-bit alias. */
+    private NftExpression register(int type, int register) {
+        return number(type, register % 4 == 0 ? NFT_REG_1 + register / 4 : NFT_REG32_00 + register);
+    }
+
+    private NftExpression number(int type, int value) {
+        attributes.put(type, networkOrder(value));
+        return this;
+    }
+
+    private NftExpression data(int type, byte[] value) {
+        attributes.put(type, wrap(NFTA_DATA_VALUE, value));
+        return this;
+    }
+
+    private static byte[] wrap(int type, byte[] value) {
+        int length = Netlink.ATTRIBUTE_HEADER_BYTES + value.length;
+        return ByteBuffer.allocate((int) Netlink.aligned(length))
+                .order(ByteOrder.nativeOrder())
+                .putShort((short) length)
+                .putShort((short) type)
+                .put(value)
+                .array();
+    }
+
+    static byte[] hostOrder(int value) {
+        return NetlinkBatch.encode(ByteOrder.nativeOrder(), value);
+    }
+
+    private static byte[] networkOrder(int value) {
+        return NetlinkBatch.encode(ByteOrder.BIG_ENDIAN, value);
+    }
+}
