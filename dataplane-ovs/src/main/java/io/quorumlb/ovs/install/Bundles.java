@@ -3,7 +3,7 @@ package io.quorumlb.ovs.install;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.SlotFlows;
-import io.quorumlb.ovs.pipeline.SlotSets;
+import io.quorumlb.ovs.pipeline.slot.SlotSets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.openflow.OpenFlowConnection;
 import io.quorumlb.ovs.openflow.OpenFlowException;
-import io.quorumlb.ovs.pipeline.TrackedConnections;
+import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import io.quorumlb.ovs.flow.PoolFlows;
 import io.quorumlb.ovs.flow.PrefixFlows;
 import io.quorumlb.ovs.flow.SlotFlows;
 import io.quorumlb.ovs.openflow.FlowFilter;
-import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

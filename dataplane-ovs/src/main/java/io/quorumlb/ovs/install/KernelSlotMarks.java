@@ -14,7 +14,7 @@ import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.hash.Tuple;
-import io.quorumlb.ovs.pipeline.SlotMarkFlows;
+import io.quorumlb.ovs.pipeline.slot.SlotMarkFlows;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

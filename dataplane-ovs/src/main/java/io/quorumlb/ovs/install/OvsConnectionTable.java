@@ -15,7 +15,7 @@ import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.openflow.FlowFilter;
 import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.openflow.PacketInResponse;
-import io.quorumlb.ovs.pipeline.ClientEntries;
+import io.quorumlb.ovs.pipeline.affinity.ClientEntries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -4,9 +4,9 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.packet.NeighbourFrame;
-import io.quorumlb.ovs.pipeline.SegmentPort;
-import io.quorumlb.ovs.pipeline.SwitchIntent;
-import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.intent.SegmentPort;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import java.util.Optional;
 
 /** Responds to neighbour solicitations for VIPs and gateway addresses where the datapath cannot. */

@@ -16,7 +16,7 @@ import io.quorumlb.ovs.openflow.OpenFlowConnection;
 import io.quorumlb.ovs.openflow.OpenFlowException;
 import io.quorumlb.ovs.openflow.SwitchDump;
 import io.quorumlb.ovs.openflow.TableStatistics;
-import io.quorumlb.ovs.pipeline.ClientEntries;
+import io.quorumlb.ovs.pipeline.affinity.ClientEntries;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.openflow.PacketInResponse;
 import io.quorumlb.ovs.packet.Ipv4Fragmenter;
 import io.quorumlb.ovs.packet.RejectResponder;
-import io.quorumlb.ovs.pipeline.TunnelFlows;
+import io.quorumlb.ovs.pipeline.tunnel.TunnelFlows;
 import java.util.List;
 
 /** Handles the packets of tunnels that reach the controller. */

@@ -1,8 +1,14 @@
 package io.quorumlb.ovs.pipeline;
 
 import io.quorumlb.net.Forwarding;
-import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
-import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.pipeline.direct.DirectFlows;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.pipeline.layout.FlowList;
+import io.quorumlb.ovs.pipeline.nat.NatFlows;
+import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows;
+import io.quorumlb.ovs.pipeline.tunnel.TunnelFlows;
 import java.util.List;
 import java.util.function.BiConsumer;
 

@@ -1,7 +1,8 @@
 package io.quorumlb.ovs.pipeline;
 
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;

@@ -12,7 +12,14 @@ import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.SlotFlows;
-import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.admission.ConnectionRateFlows;
+import io.quorumlb.ovs.pipeline.ingress.IngressFlows;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.slot.SlotFunctions;
+import io.quorumlb.ovs.pipeline.slot.SlotMarkFlows;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -67,7 +74,8 @@ public record RetainedFlows(SortedSet<Integer> pools, List<ServedListener> liste
         return flows.withoutSlots().stream().map(InstalledFlow::flow).toList();
     }
 
-    List<Flow> merge(List<Flow> desired, List<Flow> installed) {
+    /** As {@link #merge(FlowSet, FlowSet)}, for the flows that are not in compact form. */
+    public List<Flow> merge(List<Flow> desired, List<Flow> installed) {
         SortedMap<FlowKey, Flow> retained = new TreeMap<>();
         SortedMap<FlowKey, Flow> choices = new TreeMap<>();
         // The intent decides which node responds for an owned VIP, even if all its listeners are retained.

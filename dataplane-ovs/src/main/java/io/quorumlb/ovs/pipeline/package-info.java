@@ -1,4 +1,4 @@
-/** The OpenFlow pipeline: tables, registers, cookies, and the desired flows for a generation. Pure. */
+/** The OpenFlow pipeline: assembles the flows of all features for an intent, and reads state back from installed flows. */
 @NullMarked
 package io.quorumlb.ovs.pipeline;
 

@@ -7,7 +7,7 @@ import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.SlotFlows;
-import io.quorumlb.ovs.pipeline.SlotSets;
+import io.quorumlb.ovs.pipeline.slot.SlotSets;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

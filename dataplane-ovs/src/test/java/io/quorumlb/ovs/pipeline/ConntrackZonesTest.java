@@ -17,6 +17,8 @@ import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.OvsBridge;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.ovs.testbed.Wiretap;

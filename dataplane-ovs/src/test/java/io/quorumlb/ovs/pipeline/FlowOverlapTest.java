@@ -8,6 +8,7 @@ import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.pipeline.ingress.IngressFlows;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,7 +12,10 @@ import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
-import io.quorumlb.ovs.pipeline.SwitchIntent.ServedMember;
+import io.quorumlb.ovs.pipeline.intent.Port;
+import io.quorumlb.ovs.pipeline.intent.SegmentPort;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The intent of a lab node: one listener and one version 1 pool with be1..be4 in two segments. */
-final class LabIntent {
+public final class LabIntent {
     static final int POOL = 1;
     static final int SLOTS = 1024;
     static final Ipv4Address VIP = Ipv4Address.parse("10.99.0.10");
@@ -43,7 +46,7 @@ final class LabIntent {
     private LabIntent() {}
 
     /** Returns the intent of the n-th node, 1..3, with the given effective weights of be1..be4. */
-    static SwitchIntent of(int node, int... weights) {
+    public static SwitchIntent of(int node, int... weights) {
         SortedMap<String, SegmentPort> segments = new TreeMap<>();
         segments.put("p2", segment(node, P2, 20));
         segments.put("p3", segment(node, P3, 30));
@@ -67,7 +70,7 @@ final class LabIntent {
         return of(node, 1, 1, 1, 1);
     }
 
-    static SlotTable table(int... weights) {
+    public static SlotTable table(int... weights) {
         List<TableMember> members = new ArrayList<>();
         for (int id = 1; id <= KEYS.size(); id++) {
             members.add(TableMember.full(id, KEYS.get(id - 1), weights[id - 1]));
@@ -75,7 +78,7 @@ final class LabIntent {
         return SlotTable.build(PoolDefinition.of(HashAlgoVersion.V1, POOL, SLOTS, members));
     }
 
-    static SortedMap<FlowKey, Flow> byKey(List<Flow> flows) {
+    public static SortedMap<FlowKey, Flow> byKey(List<Flow> flows) {
         SortedMap<FlowKey, Flow> byKey = new TreeMap<>();
         flows.forEach(flow -> {
             Flow other = byKey.put(flow.key(), flow);
@@ -86,7 +89,7 @@ final class LabIntent {
         return byKey;
     }
 
-    static MemberKey key(int member) {
+    public static MemberKey key(int member) {
         return KEYS.get(member - 1);
     }
 

@@ -10,8 +10,11 @@ import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.install.OvsDatapath;
-import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
-import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.pipeline.admission.ConnectionRateFlows;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.pipeline.slot.SlotFunctions;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.TrackingFixture;
 import java.util.ArrayList;
@@ -38,7 +41,7 @@ public final class PoolChanges {
                 site.datapath());
     }
 
-    static void install(OvsDatapath node, SwitchIntent intent) throws Exception {
+    public static void install(OvsDatapath node, SwitchIntent intent) throws Exception {
         node.install(missing(node, intent));
         assertTrue(missing(node, intent).isEmpty());
     }
@@ -61,7 +64,7 @@ public final class PoolChanges {
     }
 
     /** Returns the pool without its first member. */
-    static ServedPool drained(ServedPool pool) {
+    public static ServedPool drained(ServedPool pool) {
         List<TableMember> members = new ArrayList<>(pool.table().definition().members());
         members.set(0, members.getFirst().withEffective(0));
         var definition = pool.table().definition();

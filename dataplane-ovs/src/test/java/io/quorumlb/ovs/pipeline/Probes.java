@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /** Real connection attempts to the VIP through a switch: one SYN and its response each. */
-final class Probes {
+public final class Probes {
     private static final Ipv4Address CLIENT = Ipv4Address.parse("10.50.0.1");
 
     /**
@@ -25,9 +25,9 @@ final class Probes {
      * @param member address of who answered
      * @param answeredNanos when the answer came
      */
-    record Answer(int number, int clientPort, long sentNanos, Ipv4Address member, long answeredNanos) {
+    public record Answer(int number, int clientPort, long sentNanos, Ipv4Address member, long answeredNanos) {
         /** Returns the slot of the connection. */
-        int slot() {
+        public int slot() {
             var tuple = new Tuple(CLIENT, LabIntent.VIP, Tuple.TCP, clientPort, 80);
             return SlotFormula.slot(
                     SlotFunction.MULTIPATH, HashFields.FIVE_TUPLE, tuple, LabIntent.POOL, LabIntent.SLOTS);
@@ -41,7 +41,7 @@ final class Probes {
      * @param damaged answers whose TCP checksum is wrong
      * @param answers in order of arrival
      */
-    record Result(int sent, int damaged, List<Answer> answers) {}
+    public record Result(int sent, int damaged, List<Answer> answers) {}
 
     private final Process process;
     private final BufferedReader out;
@@ -52,7 +52,7 @@ final class Probes {
     }
 
     /** Starts a switch whose ports have the client and the members of the first node of {@link LabIntent} behind them. */
-    static VethSwitch site(java.nio.file.Path directory) {
+    public static VethSwitch site(java.nio.file.Path directory) {
         var ports = new TreeMap<Integer, String>();
         ports.put(LabIntent.UPLINK, "client");
         ports.put(LabIntent.P2, "p2");
@@ -61,7 +61,7 @@ final class Probes {
     }
 
     /** Starts to send. */
-    static Probes start(VethSwitch ovs, int perSecond) throws IOException {
+    public static Probes start(VethSwitch ovs, int perSecond) throws IOException {
         Process process = ovs.startOutside(
                 "probes.py",
                 List.of(
@@ -81,7 +81,7 @@ final class Probes {
     }
 
     /** Ends them and returns what came of them. */
-    Result stop() throws IOException {
+    public Result stop() throws IOException {
         process.getOutputStream().close();
         List<Answer> answers = new ArrayList<>();
         for (String line = out.readLine(); line != null; line = out.readLine()) {

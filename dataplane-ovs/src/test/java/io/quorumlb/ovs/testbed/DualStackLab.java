@@ -8,7 +8,7 @@ import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.OvsBridge;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
-import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.testbed.DualStackFixture.Role;
 import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Namespace;

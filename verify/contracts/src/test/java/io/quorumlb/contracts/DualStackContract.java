@@ -12,7 +12,7 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.pipeline.Pipeline;
-import io.quorumlb.ovs.pipeline.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.DualStackFixture.Role;
 import io.quorumlb.simulated.ovs.Packet;

@@ -19,7 +19,7 @@ import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.install.Datapath;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.Pipeline;
-import io.quorumlb.ovs.pipeline.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.PacketHash;
 import io.quorumlb.simulated.ovs.Verdict;

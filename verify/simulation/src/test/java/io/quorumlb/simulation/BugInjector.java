@@ -27,7 +27,7 @@ import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.packet.VipClaim;
-import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.simulated.log.LogSettings;
 import io.quorumlb.simulated.ovs.Packet;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
-import io.quorumlb.ovs.pipeline.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.Verdict;
 import java.util.List;

@@ -19,7 +19,7 @@ import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.ovs.flow.Flow;
-import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.TunnelType;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.ovs.flow.Field;
-import io.quorumlb.ovs.pipeline.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.Verdict;
 import io.quorumlb.simulation.PacketCorpus.Destination;

@@ -7,7 +7,7 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Match;
-import io.quorumlb.ovs.pipeline.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.Verdict;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.quorumlb.node.core.query.RevisionScope;
 import io.quorumlb.node.core.report.state.VerifiedRevision;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.ovs.flow.Flow;
-import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;

@@ -4,7 +4,7 @@ import io.quorumlb.node.core.install.NodeSweepRules;
 import io.quorumlb.ovs.install.ClientSweeper;
 import io.quorumlb.ovs.install.ConnectionSweeper;
 import io.quorumlb.ovs.install.DatapathException;
-import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import java.time.Duration;
 import java.util.Optional;
 

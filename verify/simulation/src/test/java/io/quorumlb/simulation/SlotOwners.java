@@ -6,7 +6,7 @@ import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
-import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

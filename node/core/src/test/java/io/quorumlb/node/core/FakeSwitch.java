@@ -12,7 +12,7 @@ import io.quorumlb.ovs.flow.InstalledMeter;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
-import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -22,7 +22,7 @@ import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
-import io.quorumlb.ovs.pipeline.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

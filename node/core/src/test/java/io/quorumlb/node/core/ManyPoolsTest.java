@@ -15,7 +15,7 @@ import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.flow.Flow;
-import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;

@@ -18,7 +18,7 @@ import io.quorumlb.node.core.report.VipHealth;
 import io.quorumlb.node.core.report.VipHealthEvaluator;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.ovs.packet.ArpFrame;
-import io.quorumlb.ovs.pipeline.SegmentPort;
+import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -13,7 +13,7 @@ import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.hash.Fingerprint;
-import io.quorumlb.ovs.pipeline.SlotMarkFlows;
+import io.quorumlb.ovs.pipeline.slot.SlotMarkFlows;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -6,8 +6,8 @@ import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.Pipeline;
-import io.quorumlb.ovs.pipeline.SlotFunctions;
-import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.slot.SlotFunctions;
 import java.util.List;
 import java.util.Optional;
 

@@ -31,7 +31,7 @@ import io.quorumlb.node.shell.EffectPerformer;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.telemetry.NodeMeters;
 import io.quorumlb.node.webui.WebUi;
-import io.quorumlb.ovs.pipeline.TrackedConnections;
+import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import io.quorumlb.proto.v1.DevServiceGrpc;
 import java.io.IOException;
 import java.net.InetAddress;

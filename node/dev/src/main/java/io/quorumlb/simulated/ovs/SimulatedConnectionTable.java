@@ -12,7 +12,7 @@ import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Ports;
 import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.DatapathException;
-import io.quorumlb.ovs.pipeline.ClientEntries;
+import io.quorumlb.ovs.pipeline.affinity.ClientEntries;
 import java.util.List;
 
 /** The connection table of a simulated switch, in the default zones. Copies pass the installed flows. */

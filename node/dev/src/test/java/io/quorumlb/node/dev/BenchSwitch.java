@@ -8,7 +8,7 @@ import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.install.DatapathException;
-import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

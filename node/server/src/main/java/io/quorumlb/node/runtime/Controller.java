@@ -40,7 +40,7 @@ import io.quorumlb.node.wire.MembershipCodec;
 import io.quorumlb.node.wire.ProbesCodec;
 import io.quorumlb.node.wire.TraceCodec;
 import io.quorumlb.ovs.install.ConnectionTable;
-import io.quorumlb.ovs.pipeline.TrackedConnections;
+import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.NodeTrace;
 import io.quorumlb.proto.v1.TracedPacket;

@@ -5,8 +5,8 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
-import io.quorumlb.ovs.pipeline.PacketPath;
-import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.trace.PacketPath;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 

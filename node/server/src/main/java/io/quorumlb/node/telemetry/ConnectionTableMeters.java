@@ -3,7 +3,7 @@ package io.quorumlb.node.telemetry;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.quorumlb.node.core.install.state.TrafficView;
-import io.quorumlb.ovs.pipeline.TrackedConnections;
+import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import java.util.Optional;
 
 /** Meters for the replicated connection table. A node that does not use it has none. */

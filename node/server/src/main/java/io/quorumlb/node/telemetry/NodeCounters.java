@@ -7,7 +7,7 @@ import io.quorumlb.node.core.report.NodeHealth;
 import io.quorumlb.node.core.report.PoolHealth;
 import io.quorumlb.node.core.report.PoolMembers;
 import io.quorumlb.node.core.report.ServiceHealth;
-import io.quorumlb.ovs.pipeline.TrackedConnections;
+import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;

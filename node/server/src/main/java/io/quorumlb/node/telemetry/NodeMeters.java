@@ -18,7 +18,7 @@ import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.limits.LimitStatus;
-import io.quorumlb.ovs.pipeline.TrackedConnections;
+import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

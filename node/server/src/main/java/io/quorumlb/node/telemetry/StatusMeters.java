@@ -6,7 +6,7 @@ import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.node.core.report.NodeHealth;
 import io.quorumlb.node.core.report.PoolHealth;
 import io.quorumlb.node.core.report.PoolHealth.MemberHealth;
-import io.quorumlb.ovs.pipeline.DropCause;
+import io.quorumlb.ovs.pipeline.counter.DropCause;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Tags;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.node.core.install.state.TrafficView;
-import io.quorumlb.ovs.pipeline.PacketCount;
+import io.quorumlb.ovs.pipeline.counter.PacketCount;
 import java.util.Locale;
 
 /**

@@ -13,7 +13,7 @@ import io.quorumlb.node.core.install.state.RatedCount;
 import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.ovs.pipeline.DropCause;
+import io.quorumlb.ovs.pipeline.counter.DropCause;
 import io.quorumlb.proto.v1.Count;
 import io.quorumlb.proto.v1.DropCounters;
 import io.quorumlb.proto.v1.GetCountersRequest;

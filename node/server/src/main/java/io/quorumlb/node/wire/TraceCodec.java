@@ -16,7 +16,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.query.NodeTrace;
 import io.quorumlb.ovs.hash.Tuple;
-import io.quorumlb.ovs.pipeline.PacketPath;
+import io.quorumlb.ovs.pipeline.trace.PacketPath;
 import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.PacketWay;
 import io.quorumlb.proto.v1.SlotSource;

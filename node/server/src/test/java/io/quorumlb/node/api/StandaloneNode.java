@@ -50,7 +50,7 @@ import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
-import io.quorumlb.ovs.pipeline.PacketPath;
+import io.quorumlb.ovs.pipeline.trace.PacketPath;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.GetMembershipResponse;

@@ -15,7 +15,7 @@ import io.quorumlb.node.telemetry.NodeEnvironment;
 import io.quorumlb.node.telemetry.NodeMeters;
 import io.quorumlb.ovs.connection.EntryCounts;
 import io.quorumlb.ovs.flow.ConntrackZones;
-import io.quorumlb.ovs.pipeline.TrackedConnections;
+import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import java.io.File;
 import java.time.Duration;
 import java.time.Instant;

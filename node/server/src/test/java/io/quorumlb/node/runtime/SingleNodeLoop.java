@@ -29,7 +29,7 @@ import io.quorumlb.ovs.install.OvsBridge;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.neighbour.NeighbourResolver;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
-import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;

@@ -20,7 +20,7 @@ import io.quorumlb.node.core.report.VipHealth;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.ovs.connection.EntryCounts;
 import io.quorumlb.ovs.flow.ConntrackZones;
-import io.quorumlb.ovs.pipeline.TrackedConnections;
+import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import java.io.File;
 import java.time.Duration;
 import java.time.Instant;

@@ -33,6 +33,14 @@ final class PackageTable {
         "net"
     };
 
+    /** The packages outside ovs.pipeline that the pipeline may use. */
+    private static final String[] OUTSIDE_PIPELINE = {
+        "ovs.connection", "ovs.flow", "ovs.hash", "ovs.packet", "maglev", "net"
+    };
+
+    /** The packages that every feature of the pipeline may use, relative to {@code ovs.pipeline}. */
+    private static final String[] PIPELINE_PARTS = {"intent", "match", "layout"};
+
     /** The packages outside node.core that the core may use. */
     private static final String[] OUTSIDE_CORE = {
         "consensus.discovery",
@@ -150,8 +158,27 @@ final class PackageTable {
         pure("ovs.packet", "ovs.flow", "maglev", "net");
         pure("ovs.hash", "maglev", "net");
         pure("ovs.connection", "ovs.flow", "ovs.packet", "maglev", "net");
-        pure("ovs.pipeline", "ovs.connection", "ovs.flow", "ovs.hash", "maglev", "net")
-                .with("java.util.regex");
+        pipelinePart("intent");
+        pipelinePart("match");
+        pipelinePart("layout", "intent", "match");
+        pipelineFeature("egress");
+        pipelineFeature("filter");
+        pipelineFeature("ingress");
+        pipelineFeature("claim", "ingress");
+        pipelineFeature("direct", "ingress");
+        pipelineFeature("slot");
+        pipelineFeature("admission", "ingress", "slot");
+        pipelineFeature("affinity", "slot");
+        pipelineFeature("sourcenat", "egress", "ingress", "slot");
+        pipelineFeature("tracking", "ingress", "slot");
+        pipelineFeature("sharedport", "slot", "tracking");
+        pipelineFeature("listener", "admission", "affinity", "filter", "sharedport", "slot", "sourcenat", "tracking");
+        pipelineFeature("fragment", "ingress", "listener");
+        pipelineFeature("counter", "admission", "fragment", "tracking").with("java.util.regex");
+        pipelineFeature("nat", "sharedport");
+        pipelineFeature("tunnel", "direct", "ingress", "listener");
+        pipelineFeature("trace", "filter", "listener", "slot", "tunnel").with("java.util.regex");
+        pure("ovs.pipeline", with(new String[] {"ovs.pipeline"}, OUTSIDE_PIPELINE));
         coreData("time");
         coreData("memo", "time");
         coreData("report.state");
@@ -493,6 +520,18 @@ final class PackageTable {
         String[] packages =
                 Arrays.stream(uses).map(used -> "consensus.machine." + used).toArray(String[]::new);
         var _ = pure("consensus.machine." + name, with(packages, OUTSIDE_MACHINE));
+    }
+
+    /** Adds a feature of the pipeline. It may use the common parts and the named other features. */
+    private static Row pipelineFeature(String name, String... uses) {
+        return pipelinePart(name, with(uses, PIPELINE_PARTS));
+    }
+
+    /** Adds a subpackage of the pipeline that may use the named other subpackages. */
+    private static Row pipelinePart(String name, String... uses) {
+        String[] packages =
+                Arrays.stream(uses).map(used -> "ovs.pipeline." + used).toArray(String[]::new);
+        return pure("ovs.pipeline." + name, with(packages, OUTSIDE_PIPELINE));
     }
 
     /** Adds a package of lbctl. The names are relative to lbctl. */

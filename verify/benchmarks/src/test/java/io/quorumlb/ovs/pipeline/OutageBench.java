@@ -6,6 +6,8 @@ import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.OvsBridge;
 import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.testbed.VethSwitch;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,7 +8,7 @@ import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.EmptyPolicy;
-import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import java.util.List;
 import java.util.Optional;
 

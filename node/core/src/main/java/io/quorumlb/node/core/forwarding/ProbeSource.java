@@ -10,7 +10,7 @@ import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.Pipeline;
-import io.quorumlb.ovs.pipeline.Port;
+import io.quorumlb.ovs.pipeline.intent.Port;
 import java.util.Optional;
 
 /** This node's local address for the probes into one network of a segment, or the reason why it has none. */

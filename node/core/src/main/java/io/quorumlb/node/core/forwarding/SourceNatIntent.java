@@ -8,7 +8,7 @@ import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.ReadBack;
-import io.quorumlb.ovs.pipeline.SegmentPort;
+import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;

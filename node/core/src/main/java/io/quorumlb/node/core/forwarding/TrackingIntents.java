@@ -10,7 +10,7 @@ import io.quorumlb.maglev.HashFields;
 import io.quorumlb.ovs.connection.ClientAffinity;
 import io.quorumlb.ovs.connection.ListenerHandover;
 import io.quorumlb.ovs.connection.PoolTracking;
-import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;

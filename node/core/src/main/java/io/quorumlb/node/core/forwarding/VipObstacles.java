@@ -10,7 +10,7 @@ import io.quorumlb.node.core.network.AddressRedirects;
 import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;

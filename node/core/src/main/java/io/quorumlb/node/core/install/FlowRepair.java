@@ -8,7 +8,7 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowDifference;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
-import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -22,7 +22,7 @@ import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.pipeline.ReadBack;
-import io.quorumlb.ovs.pipeline.SlotFunctions;
+import io.quorumlb.ovs.pipeline.slot.SlotFunctions;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;

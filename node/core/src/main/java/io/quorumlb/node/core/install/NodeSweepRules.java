@@ -8,9 +8,9 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.connection.SweepRules;
-import io.quorumlb.ovs.pipeline.SwitchIntent;
-import io.quorumlb.ovs.pipeline.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.TrackingScope;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -4,7 +4,7 @@ import io.quorumlb.node.core.install.state.SwitchOutage;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
-import io.quorumlb.ovs.pipeline.SlotFunctions;
+import io.quorumlb.ovs.pipeline.slot.SlotFunctions;
 
 /** Tracks switch outages and logs how long forwarding was interrupted. */
 final class SwitchOutages {

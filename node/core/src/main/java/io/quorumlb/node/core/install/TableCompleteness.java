@@ -12,7 +12,7 @@ import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.connection.Replication;
-import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;

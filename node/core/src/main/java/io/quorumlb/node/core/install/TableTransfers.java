@@ -10,7 +10,7 @@ import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.EvenChoice;
 import io.quorumlb.ovs.connection.Replication;
-import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

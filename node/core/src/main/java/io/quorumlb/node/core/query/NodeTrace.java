@@ -1,7 +1,7 @@
 package io.quorumlb.node.core.query;
 
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.ovs.pipeline.PacketPath;
+import io.quorumlb.ovs.pipeline.trace.PacketPath;
 import java.util.Optional;
 
 /**

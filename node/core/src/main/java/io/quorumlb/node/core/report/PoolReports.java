@@ -10,7 +10,7 @@ import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.ovs.pipeline.SlotSets;
+import io.quorumlb.ovs.pipeline.slot.SlotSets;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;

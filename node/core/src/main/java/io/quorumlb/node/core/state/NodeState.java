@@ -34,7 +34,7 @@ import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.time.StepSchedule;
 import io.quorumlb.node.core.time.TokenBucket;
-import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

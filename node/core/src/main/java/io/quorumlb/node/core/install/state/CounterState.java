@@ -1,9 +1,9 @@
 package io.quorumlb.node.core.install.state;
 
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.ovs.pipeline.FlowCounterKey;
-import io.quorumlb.ovs.pipeline.FlowCounters;
-import io.quorumlb.ovs.pipeline.PacketCount;
+import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
+import io.quorumlb.ovs.pipeline.counter.FlowCounters;
+import io.quorumlb.ovs.pipeline.counter.PacketCount;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.quorumlb.maglev.Digest;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
-import io.quorumlb.ovs.pipeline.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.quorumlb.node.core.install.state;
 
 import io.quorumlb.node.core.memo.DecisionInputs;
-import io.quorumlb.ovs.pipeline.SourceFilters;
-import io.quorumlb.ovs.pipeline.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.intent.SourceFilters;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.List;

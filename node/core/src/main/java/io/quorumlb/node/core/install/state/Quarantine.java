@@ -3,7 +3,7 @@ package io.quorumlb.node.core.install.state;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.ovs.pipeline.RetainedFlows;
-import io.quorumlb.ovs.pipeline.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.List;

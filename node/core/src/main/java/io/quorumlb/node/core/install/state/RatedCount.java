@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.install.state;
 
-import io.quorumlb.ovs.pipeline.PacketCount;
+import io.quorumlb.ovs.pipeline.counter.PacketCount;
 
 /**
  * A counter and its rate.

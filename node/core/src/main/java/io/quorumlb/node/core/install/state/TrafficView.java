@@ -3,7 +3,7 @@ package io.quorumlb.node.core.install.state;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.ovs.pipeline.FlowCounterKey;
+import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

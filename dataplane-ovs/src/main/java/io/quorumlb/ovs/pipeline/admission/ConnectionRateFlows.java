@@ -1,0 +1,127 @@
+package io.quorumlb.ovs.pipeline.admission;
+
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
+
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.Meter;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.FlowList;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.match.ConntrackMark;
+import io.quorumlb.ovs.pipeline.match.Headers;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Table 9: limits a listener's new connections per second with a meter. A TCP connection is new with its SYN. A UDP flow
+ * is new while conntrack does not know it, and is recorded once the meter has passed a datagram. All other packets
+ * bypass the meter.
+ *
+ * <p>With source NAT, only packets of unknown connections reach this table. Each of them takes a source port, so TCP
+ * passes the meter whatever its flags.
+ */
+public final class ConnectionRateFlows {
+    private static final int LOOKUP = 130;
+    private static final int KNOWN = 120;
+    private static final int NEW = 110;
+    private static final int OTHER = 100;
+    private static final int SYN = 0x02;
+    private static final int ACK = 0x10;
+
+    /** In {@code reg14}. The conntrack state cannot show this, because source NAT may have tracked the packet. */
+    private static final int LOOKED_UP = 1 << 1;
+
+    /** In the conntrack mark. */
+    private static final long ADMITTED = 1L << 28;
+
+    private final ServedListener listener;
+    private final FlowList flows;
+
+    private ConnectionRateFlows(ServedListener listener, FlowList flows) {
+        this.listener = listener;
+        this.flows = flows;
+    }
+
+    /** Returns the desired meters, by ID. Each allows a burst of one second's connections. */
+    public static SortedMap<Integer, Meter> meters(SwitchIntent intent) {
+        SortedMap<Integer, Meter> meters = new TreeMap<>();
+        for (ServedListener listener : intent.listeners()) {
+            if (listener.connectionRate() > 0) {
+                int id = meterOf(listener.id());
+                meters.put(id, new Meter(id, listener.connectionRate(), listener.connectionRate()));
+            }
+        }
+        return meters;
+    }
+
+    /** Returns the ID of a listener's meter. */
+    public static int meterOf(int listenerId) {
+        return Cookie.GROUP_OWNER | listenerId;
+    }
+
+    /** Returns the ID of the meter that a flow belongs to; empty if it is not a flow of this table. */
+    public static OptionalInt meterOf(Flow flow) {
+        return Cookie.isKind(flow.cookie(), Cookie.Kind.CONNECTION_RATE)
+                ? OptionalInt.of(meterOf(Cookie.object(flow.cookie())))
+                : OptionalInt.empty();
+    }
+
+    /** Adds the flows of a listener that has a limit. */
+    public static void add(SwitchIntent intent, ServedListener listener, FlowList flows) {
+        var rate = new ConnectionRateFlows(listener, flows);
+        Action meter = new Action.ToMeter(meterOf(listener.id()));
+        if (listener.traffic().transport().orElse(Protocol.TCP) == Protocol.TCP) {
+            Match tcp = rate.packets(Protocol.TCP);
+            boolean tracked = intent.forwardingOf(listener) == Forwarding.SOURCE_NAT;
+            rate.pass(NEW, tracked ? tcp : tcp.with(Field.TCP_FLAGS, SYN, SYN | ACK), meter);
+        }
+        if (listener.matchesUdp()) {
+            rate.addUdp(intent.zones().admitted(), meter);
+        }
+        rate.pass(OTHER, Match.of().with(Field.REG3, listener.id()));
+    }
+
+    private void addUdp(int zone, Action meter) {
+        Match udp = packets(Protocol.UDP);
+        add(
+                LOOKUP,
+                udp.with(Field.REG14, 0, LOOKED_UP),
+                Instruction.ApplyActions.of(
+                        new Action.SetField(Field.REG14, LOOKED_UP, LOOKED_UP),
+                        new Action.Conntrack(zone, PipelineTable.CONNECTION_RATE.id())));
+        pass(KNOWN, udp.with(Field.CT_MARK, ADMITTED, ADMITTED), new Action.ConntrackClear());
+        pass(
+                NEW,
+                udp,
+                meter,
+                new Action.Conntrack(
+                        zone, Action.Conntrack.NO_RECIRCULATION, true, List.of(ConntrackMark.set(ADMITTED))));
+    }
+
+    private Match packets(Protocol transport) {
+        return Headers.transport(listener.vip().family(), transport).with(Field.REG3, listener.id());
+    }
+
+    private void pass(int priority, Match match, Action... actions) {
+        add(priority, match, Instruction.ApplyActions.of(actions), goTo(PipelineTable.SLOT_FUNCTION));
+    }
+
+    private void add(int priority, Match match, Instruction... instructions) {
+        flows.add(
+                PipelineTable.CONNECTION_RATE,
+                priority,
+                match,
+                Cookie.of(Cookie.Kind.CONNECTION_RATE, listener.poolId(), listener.id()),
+                instructions);
+    }
+}

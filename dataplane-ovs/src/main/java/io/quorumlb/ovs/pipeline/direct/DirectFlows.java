@@ -1,0 +1,70 @@
+package io.quorumlb.ovs.pipeline.direct;
+
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
+
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.pipeline.intent.Port;
+import io.quorumlb.ovs.pipeline.intent.SegmentPort;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.FlowList;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.TrafficPriority;
+import io.quorumlb.ovs.pipeline.match.Headers;
+import java.util.List;
+
+/**
+ * The flows of {@code direct} pools. A request keeps its addresses and ports, so only its MAC addresses and TTL change.
+ * The member has the VIP and replies to the client itself.
+ */
+public final class DirectFlows {
+    private static final int MEMBER = 100;
+
+    /** Above the flow that sends ICMP errors to the controller: a member's errors need no translation either. */
+    private static final int ROUTED_REPLY = TrafficPriority.ERROR + 100;
+
+    private final SwitchIntent intent;
+    private final FlowList flows;
+
+    public DirectFlows(SwitchIntent intent, FlowList flows) {
+        this.intent = intent;
+        this.flows = flows;
+    }
+
+    /** Routes the replies of members whose default route is a gateway address, as it is if they serve {@code nat} too. */
+    public void addShared() {
+        List<Port> dedicated = intent.segments().values().stream()
+                .map(SegmentPort::port)
+                .filter(port -> !port.shared())
+                .toList();
+        for (ServedListener listener : intent.listeners()) {
+            if (intent.returnsDirectly(listener)) {
+                Match fromVip = Headers.from(Headers.ip(listener.vip().family()), listener.vip());
+                dedicated.forEach(port -> flows.add(
+                        PipelineTable.UN_DNAT,
+                        ROUTED_REPLY,
+                        fromVip.with(Field.IN_PORT, port.number()),
+                        Cookie.of(Cookie.Kind.DIRECT_REPLY, 0, 0),
+                        goTo(PipelineTable.RETURN_EGRESS)));
+            }
+        }
+    }
+
+    /** Adds one flow per listener and member. It changes nothing, and counts the member's packets. */
+    public void addPool(ServedPool pool, List<ServedListener> listeners) {
+        for (ServedMember member : pool.members()) {
+            if (intent.segments().containsKey(member.segment())) {
+                listeners.forEach(listener -> flows.add(
+                        PipelineTable.MEMBER,
+                        MEMBER,
+                        Match.of().with(Field.REG2, member.id()).with(Field.REG3, listener.id()),
+                        Cookie.of(Cookie.Kind.MEMBER, pool.id(), member.id()),
+                        goTo(PipelineTable.TTL)));
+            }
+        }
+    }
+}

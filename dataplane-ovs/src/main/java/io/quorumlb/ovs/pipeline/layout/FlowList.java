@@ -1,0 +1,81 @@
+package io.quorumlb.ovs.pipeline.layout;
+
+import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.FlowSet;
+import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.PrefixFlows;
+import io.quorumlb.ovs.flow.SlotFlows;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Collects the flows of a pipeline, at most one per key. */
+public final class FlowList {
+    private final List<Flow> flows = new ArrayList<>();
+    private final Map<FlowKey, Flow> byKey = new HashMap<>();
+    private final SortedMap<Integer, SlotFlows> slots = new TreeMap<>();
+    private final BitSet usedTables = new BitSet();
+    private PrefixFlows prefixes = PrefixFlows.NONE;
+
+    /**
+     * Adds a flow and ignores a duplicate. Two listeners may need the same flow, and a member that was deleted and
+     * recreated has its reply flow under two IDs.
+     *
+     * @throws IllegalArgumentException if a flow with the same key has different instructions, so that one would be
+     *     lost
+     */
+    public void add(PipelineTable table, int priority, Match match, long cookie, Instruction... instructions) {
+        add(new Flow(new FlowKey(table.id(), priority, match), cookie, List.of(instructions)));
+    }
+
+    public void add(Flow flow) {
+        Flow other = byKey.putIfAbsent(flow.key(), flow);
+        if (other == null) {
+            flows.add(flow);
+            usedTables.set(flow.key().table());
+        } else if (!other.instructions().equals(flow.instructions())) {
+            throw new IllegalArgumentException("two flows have the same key: %s and %s".formatted(other, flow));
+        }
+    }
+
+    /** Adds a table's miss flow, which drops and counts. */
+    public void addMiss(PipelineTable table) {
+        add(table, 0, Match.of(), Cookie.of(Cookie.Kind.MISS, 0, table.id()));
+    }
+
+    /** Sets the slot flows of a pool. */
+    public void addSlots(int pool, SlotFlows ofPool) {
+        slots.put(pool, ofPool);
+    }
+
+    public void setPrefixes(PrefixFlows all) {
+        prefixes = all;
+    }
+
+    /** Returns true if the table has a flow. */
+    public boolean uses(PipelineTable table) {
+        return usedTables.get(table.id());
+    }
+
+    public List<Flow> flows() {
+        List<Flow> all = new ArrayList<>(flows);
+        prefixes.flows().forEach(all::add);
+        for (SlotFlows ofPool : slots.values()) {
+            for (int index = 0; index < ofPool.size(); index++) {
+                all.add(ofPool.flow(index));
+            }
+        }
+        return Collections.unmodifiableList(all);
+    }
+
+    public FlowSet toSet() {
+        return FlowSet.of(flows, slots).with(prefixes);
+    }
+}

@@ -1,0 +1,53 @@
+package io.quorumlb.ovs.pipeline.match;
+
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Match;
+import java.util.List;
+
+/** Matches for the TCP packets that change a connection's state. */
+public final class TcpFlags {
+    private static final int FIN = 0x01;
+    private static final int SYN = 0x02;
+    private static final int RST = 0x04;
+    private static final int ACK = 0x10;
+
+    private TcpFlags() {}
+
+    /** Matches the first packet of a connection. */
+    public static Match syn(IpFamily family) {
+        return tcp(family, SYN, SYN | ACK);
+    }
+
+    /** Matches the reply to a SYN. */
+    public static Match synAck(IpFamily family) {
+        return tcp(family, SYN | ACK, SYN | ACK);
+    }
+
+    /** Matches the packets of an established connection, with or without data. */
+    public static Match plainAck(IpFamily family) {
+        return tcp(family, ACK, FIN | SYN | RST | ACK);
+    }
+
+    /** Returns two matches without a common packet, which together cover FIN and RST. */
+    public static List<Match> finOrRst(IpFamily family) {
+        return List.of(fin(family), rst(family));
+    }
+
+    public static Match fin(IpFamily family) {
+        return tcp(family, FIN, FIN | SYN | RST);
+    }
+
+    public static Match rst(IpFamily family) {
+        return tcp(family, RST, SYN | RST);
+    }
+
+    public static Match withoutSyn(IpFamily family) {
+        return tcp(family, 0, SYN);
+    }
+
+    private static Match tcp(IpFamily family, int flags, int mask) {
+        return Headers.transport(family, Protocol.TCP).with(Field.TCP_FLAGS, flags, mask);
+    }
+}

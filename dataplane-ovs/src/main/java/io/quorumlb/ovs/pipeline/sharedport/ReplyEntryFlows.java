@@ -1,0 +1,204 @@
+package io.quorumlb.ovs.pipeline.sharedport;
+
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.CARRIED;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.CLOSE;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.CLOSED;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.ESTABLISH;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.ESTABLISHED;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.FLAGS;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.MARK;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.MARK_FLAGS;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.MEMBER;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.OPERATION;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.REPEATED;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.REPLACE;
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
+import static io.quorumlb.ovs.pipeline.match.ConntrackState.TRACKED;
+
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.PortRange;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.connection.CopyKind;
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.ConntrackZones;
+import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.layout.ConnectionState;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.FlowList;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.match.ConntrackMark;
+import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.match.Reversal;
+import io.quorumlb.ovs.pipeline.match.TcpFlags;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Tables 88, 101, 102 and 14: derive the reply entries of shared member ports from the connection table. A reply entry
+ * is keyed by client and member, and its mark holds the listener ID. Zones and marks are the same in all releases, so entries survive an upgrade.
+ */
+public final class ReplyEntryFlows {
+    /** The bits of a reply entry's mark that hold the listener ID. */
+    static final int LISTENER_BITS = Short.SIZE;
+
+    /** The mask of those bits. */
+    static final long LISTENER = (1 << LISTENER_BITS) - 1;
+
+    private static final long COOKIE = Cookie.of(Cookie.Kind.SHARED_PORT, 0, 0);
+
+    private ReplyEntryFlows() {}
+
+    /** Adds the flows that all shared ports have in common. */
+    static void addShared(SwitchIntent intent, FlowList flows) {
+        ConntrackZones zones = intent.zones();
+        for (PipelineTable table : List.of(PipelineTable.REPLY_STORE, PipelineTable.SUPERSEDE)) {
+            flows.addMiss(table);
+            flows.add(table, 10, Match.of(), COOKIE);
+        }
+        List<Action> store = List.of(
+                new Action.Move(Field.REG3, MEMBER),
+                FLAGS.off(MARK_FLAGS).set(),
+                ConnectionState.selectZone(zones.established()),
+                call(PipelineTable.STORE));
+        // The entry may be left from a connection that has ended, whose short timeout it would keep.
+        List<Action> replace = new ArrayList<>(
+                List.of(call(PipelineTable.SUPERSEDE), OPERATION.on(REPLACE).set()));
+        replace.addAll(store);
+        addStore(120, FLAGS.on(REPEATED).in(OPERATION.on(ESTABLISH).match()), store, flows);
+        addStore(111, OPERATION.on(REPLACE).match(), replace, flows);
+        addStore(110, OPERATION.on(ESTABLISH).match(), replace, flows);
+        for (IpFamily family : IpFamily.values()) {
+            addStore(
+                    130,
+                    ConnectionState.is(CopyKind.SYN).in(TcpFlags.syn(family)),
+                    List.of(commit(zones.opening(), new Action.Move(Field.REG3, Field.CT_MARK))),
+                    flows);
+            // Only a connection's first end counts: by a later one, the entry may belong to another listener.
+            addStore(
+                    100,
+                    FLAGS.on(ESTABLISHED)
+                            .off(REPEATED)
+                            .in(OPERATION.on(CLOSE).in(Headers.transport(family, Protocol.TCP))),
+                    close(intent, family),
+                    flows);
+            addHalfClosed(zones, family, flows);
+            addRefresh(TcpFlags.plainAck(family), zones, flows);
+            addRefresh(Headers.transport(family, Protocol.UDP), zones, flows);
+        }
+        flows.add(PipelineTable.ASKED_VIP, 10, Match.of(), COOKIE, goTo(PipelineTable.TTL));
+    }
+
+    /** A restored closed entry refreshes or creates its reply entry, but never takes one from another listener. */
+    private static void addHalfClosed(ConntrackZones zones, IpFamily family, FlowList flows) {
+        Match restored = FLAGS.on(REPEATED | CLOSED).in(OPERATION.on(MARK).in(Headers.transport(family, Protocol.TCP)));
+        addStore(
+                91,
+                restored.with(Field.CT_STATE, 0, TRACKED),
+                List.of(new Action.Conntrack(zones.established(), PipelineTable.REPLY_STORE.id())),
+                flows);
+        addStore(90, restored.with(Field.CT_MARK, 0), List.of(commitClosed(zones)), flows);
+    }
+
+    private static Action commitClosed(ConntrackZones zones) {
+        return commit(
+                zones.established(),
+                new Action.Move(Field.REG3, 0, Field.CT_MARK, 0, LISTENER_BITS),
+                ConntrackMark.set(CLOSED));
+    }
+
+    /** Keeps the flags that the member's packets have set, which {@link PipelineTable#STORE} would overwrite. */
+    private static List<Action> close(SwitchIntent intent, IpFamily family) {
+        Action commit = commitClosed(intent.zones());
+        List<Action> actions = new ArrayList<>(List.of(commit));
+        // On the userspace datapath, the entry would stay for 15 minutes after a FIN from one side only.
+        for (int turn = 0; intent.datapath() == DatapathType.NETDEV && turn < 2; turn++) {
+            actions.addAll(Reversal.of(family, Protocol.TCP));
+            actions.add(commit);
+        }
+        return actions;
+    }
+
+    /** The node that carries the requests gets no copies, and perhaps no replies, to keep its reply entry alive. */
+    private static void addRefresh(Match requests, ConntrackZones zones, FlowList flows) {
+        flows.add(
+                PipelineTable.ASKED_VIP,
+                20,
+                requests,
+                COOKIE,
+                Instruction.ApplyActions.of(
+                        new Action.Conntrack(zones.established(), Action.Conntrack.NO_RECIRCULATION)),
+                goTo(PipelineTable.TTL));
+    }
+
+    private static void addStore(int priority, Match match, List<Action> actions, FlowList flows) {
+        flows.add(PipelineTable.REPLY_STORE, priority, match, COOKIE, new Instruction.ApplyActions(actions));
+    }
+
+    /**
+     * Adds the flows of one listener and member.
+     *
+     * @param transport matches the listener's family and protocol
+     * @param toMember translates a request for the member
+     * @param others the other listeners that lead to the same ports of the member
+     */
+    public static void add(
+            ServedListener listener,
+            int poolId,
+            int memberId,
+            Match transport,
+            List<Action> toMember,
+            List<ServedListener> others,
+            FlowList flows) {
+        long cookie = Cookie.of(Cookie.Kind.SHARED_PORT, poolId, memberId);
+        Match ofMember = transport.with(MEMBER, memberId);
+        Match requests = ofMember.with(Field.REG3, listener.id());
+        flows.add(
+                PipelineTable.REPLY_ENTRY,
+                100,
+                requests,
+                cookie,
+                new Instruction.ApplyActions(toMember),
+                goTo(PipelineTable.REPLY_STORE));
+        AdoptionFlows.add(listener, requests, cookie, flows);
+        // A member has one connection per client port. The entry of an earlier one, to another listener, must be
+        // closed: the sweep would repeat it, and thereby overwrite the reply entry.
+        flows.add(
+                PipelineTable.SUPERSEDE,
+                100,
+                requests.with(Field.CT_STATE, 0, TRACKED),
+                cookie,
+                new Instruction.ApplyActions(
+                        others.stream().map(ReplyEntryFlows::lookUpAt).toList()));
+        flows.add(
+                PipelineTable.SUPERSEDE,
+                90,
+                ofMember.with(Field.CT_STATE, TRACKED, TRACKED)
+                        .with(Field.CT_MARK, memberId | ESTABLISHED, ConntrackMark.MEMBER | ESTABLISHED | CLOSED),
+                cookie,
+                Instruction.ApplyActions.of(commit(
+                        Action.Conntrack.ZONE_IN_REGISTER,
+                        new Action.SetField(Field.CT_MARK, CLOSED, CLOSED | CARRIED))));
+    }
+
+    /** Returns the action that looks the packet up in the connection table as if it were addressed to the listener. */
+    private static Action lookUpAt(ServedListener listener) {
+        List<Action> actions = new ArrayList<>(List.of(Headers.setDestination(listener.vip())));
+        if (listener.traffic() instanceof Traffic.Ports(Protocol transport, PortRange(int first, int last), var _)
+                && first == last) {
+            actions.add(new Action.SetField(Headers.destinationPort(transport), first));
+        }
+        actions.add(ConnectionState.lookUp(PipelineTable.SUPERSEDE));
+        return new Action.Clone(actions);
+    }
+
+    private static Action commit(int zone, Action... marking) {
+        return new Action.Conntrack(zone, Action.Conntrack.NO_RECIRCULATION, true, List.of(marking));
+    }
+}

@@ -1,0 +1,225 @@
+package io.quorumlb.ovs.pipeline.tracking;
+
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.CARRIED;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.CLOSE;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.CLOSED;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.COPY_KIND;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.COPY_OFFSET;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.COUNTED;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.ESTABLISH;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.ESTABLISHED;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.FLAGS;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.LABEL;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.MARK;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.MARK_FLAGS;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.MEMBER;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.OPERATION;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.REPLACE;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.write;
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
+
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.connection.ConnectionEntry;
+import io.quorumlb.ovs.connection.CopyKind;
+import io.quorumlb.ovs.connection.Replication;
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.Meter;
+import io.quorumlb.ovs.flow.Ports;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.layout.ConnectionState;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.FlowList;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.match.ActionList;
+import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.match.RegisterFlags;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Tables 89 to 91: send the copies of connections to the other nodes, and apply theirs. A copy is the client's packet
+ * inside a network service header (NSH), which carries the entry's member and label and the cluster's tag.
+ */
+public final class CopyFlows {
+    /** Limits the connections that a node copies per second. The sweep repeats the others. */
+    public static final Meter METER = new Meter(0x5161, 50_000, 10_000);
+
+    /** Limits the copies of SYNs separately, so that a flood does not displace those of established connections. */
+    public static final Meter SYN_METER = new Meter(0x5163, 50_000, 10_000);
+
+    private static final int ETH_TYPE_NSH = 0x894f;
+    private static final int ACCEPT = 1020;
+
+    /** Where the frame carries the parts of the label. The MAC addresses are those of the inner Ethernet header. */
+    private static final List<Action.Move> LABEL_TO_NSH = List.of(
+            new Action.Move(LABEL, 0, Field.NSH_C3, 0, Integer.SIZE),
+            new Action.Move(LABEL, ConnectionEntry.DETAIL_OFFSET, Field.NSH_C4, 0, Integer.SIZE));
+
+    private static final List<Action.Move> LABEL_TO_ETHERNET = List.of(
+            new Action.Move(LABEL, ConnectionEntry.CLIENT_MAC_OFFSET, Field.ETH_SRC, 0, Field.ETH_SRC.bits()),
+            new Action.Move(LABEL, ConnectionEntry.SOURCE_PORT_OFFSET, Field.ETH_DST, 0, Short.SIZE));
+
+    private static final List<Action.Move> MEMBER_AND_KIND_TO_NSH = List.of(
+            new Action.Move(MEMBER, 0, Field.NSH_SPI, 0, ConnectionEntry.MEMBER_BITS),
+            new Action.Move(OPERATION.register(), COPY_OFFSET, Field.NSH_SI, 0, Byte.SIZE));
+
+    private CopyFlows() {}
+
+    static void addShared(SwitchIntent intent, Replication replication, FlowList flows) {
+        addSender(replication, flows);
+        addReceiver(replication, flows);
+        for (IpFamily family : IpFamily.values()) {
+            for (Protocol protocol : Protocol.values()) {
+                List<Action> actions = new ArrayList<>(reversed(LABEL_TO_ETHERNET));
+                actions.add(new Action.Move(LABEL, 0, Field.REG3, 0, Short.SIZE));
+                actions.addAll(ConnectionState.selectZone(intent, protocol));
+                actions.add(ConnectionState.lookUp(PipelineTable.APPLY_COPY));
+                flows.add(
+                        PipelineTable.RECEIVE_COPY,
+                        90,
+                        Headers.transport(family, protocol),
+                        ConnectionState.sharedCookie(),
+                        new Instruction.ApplyActions(actions));
+            }
+        }
+        addApplication(flows);
+    }
+
+    private static void addSender(Replication replication, FlowList flows) {
+        flows.add(PipelineTable.SEND_COPY, 10, Match.of(), ConnectionState.sharedCookie());
+        if (replication.receivers().isEmpty()) {
+            return;
+        }
+        List<Action> actions = new ArrayList<>(LABEL_TO_ETHERNET);
+        actions.add(new Action.Encap(Action.Header.NSH));
+        actions.addAll(MEMBER_AND_KIND_TO_NSH);
+        actions.addAll(LABEL_TO_NSH);
+        actions.add(new Action.SetField(Field.NSH_C1, replication.tag() >>> Integer.SIZE));
+        actions.add(new Action.SetField(Field.NSH_C2, replication.tag() & Field.NSH_C2.fullMask()));
+        actions.add(new Action.Encap(Action.Header.ETHERNET));
+        // OpenFlow drops a plain output to the ingress port.
+        actions.add(new Action.SetField(Field.IN_PORT, 0));
+        for (Replication.Peer peer : replication.receivers()) {
+            actions.add(new Action.SetField(Field.ETH_SRC, peer.local().value()));
+            actions.add(new Action.SetField(Field.ETH_DST, peer.remote().value()));
+            actions.add(new Action.Output(peer.port()));
+        }
+        flows.add(PipelineTable.SEND_COPY, 110, OPERATION.off(COPY_KIND).match(), ConnectionState.sharedCookie());
+        send(105, ConnectionState.is(CopyKind.SYN).match(), SYN_METER, actions, flows);
+        send(100, Match.of(), METER, actions, flows);
+    }
+
+    private static void send(int priority, Match match, Meter meter, List<Action> actions, FlowList flows) {
+        Action metered =
+                new ActionList(new Action.ToMeter(meter.id())).then(actions).cloned();
+        flows.add(
+                PipelineTable.SEND_COPY,
+                priority,
+                match,
+                Cookie.of(Cookie.Kind.COPY, 0, 0),
+                Instruction.ApplyActions.of(metered));
+    }
+
+    private static void addReceiver(Replication replication, FlowList flows) {
+        Match nsh = Match.of().with(Field.ETH_TYPE, ETH_TYPE_NSH);
+        Match tagged = nsh.with(Field.NSH_C1, replication.tag() >>> Integer.SIZE)
+                .with(Field.NSH_C2, replication.tag() & Field.NSH_C2.fullMask());
+        Instruction receive = goTo(PipelineTable.RECEIVE_COPY);
+        for (Replication.Peer peer : replication.senders()) {
+            flows.add(
+                    PipelineTable.INGRESS,
+                    ACCEPT,
+                    tagged.with(Field.IN_PORT, peer.port())
+                            .with(Field.ETH_SRC, peer.remote().value())
+                            .with(Field.ETH_DST, peer.local().value()),
+                    Cookie.of(Cookie.Kind.COPY, 0, 0),
+                    receive);
+        }
+        flows.add(
+                PipelineTable.INGRESS,
+                ACCEPT,
+                tagged.with(Field.IN_PORT, Integer.toUnsignedLong(Ports.controller())),
+                ConnectionState.sharedCookie(),
+                receive);
+        List<Action> actions = new ArrayList<>(reversed(MEMBER_AND_KIND_TO_NSH));
+        actions.addAll(reversed(LABEL_TO_NSH));
+        actions.addAll(List.of(new Action.Decap(), new Action.Decap(), call(PipelineTable.RECEIVE_COPY)));
+        flows.add(
+                PipelineTable.RECEIVE_COPY,
+                100,
+                nsh,
+                ConnectionState.sharedCookie(),
+                new Instruction.ApplyActions(actions));
+    }
+
+    private static void addApplication(FlowList flows) {
+        RegisterFlags established = FLAGS.off(MARK_FLAGS).on(ESTABLISHED);
+        Match open = ConnectionState.is(CopyKind.OPEN).match();
+        apply(110, open.with(Field.CT_MARK, CLOSED, CLOSED), List.of(established.set(), write(REPLACE)), flows);
+        apply(100, open, List.of(established.set(), write(ESTABLISH)), flows);
+
+        Match close = ConnectionState.is(CopyKind.CLOSE).match();
+        ignore(110, close.with(Field.CT_MARK, 0), flows);
+        Action repeated = FLAGS.on(ConnectionState.REPEATED).set();
+        apply(
+                105,
+                close.with(Field.CT_MARK, CLOSED, CLOSED),
+                List.of(established.on(CLOSED).set(), repeated, write(CLOSE)),
+                flows);
+        apply(100, close, List.of(established.on(CLOSED).set(), write(CLOSE)), flows);
+
+        Match restoreClosed = ConnectionState.is(CopyKind.RESTORE_CLOSED).match();
+        apply(
+                100,
+                restoreClosed.with(Field.CT_MARK, 0),
+                List.of(established.on(CLOSED).set(), repeated, write(MARK)),
+                flows);
+        List<Action> asItIs = new ArrayList<>(ConnectionState.loadEntry());
+        asItIs.addAll(List.of(repeated, write(MARK)));
+        apply(95, restoreClosed.with(Field.CT_MARK, CLOSED, CLOSED), asItIs, flows);
+        ignore(90, restoreClosed, flows);
+
+        Match restore = ConnectionState.is(CopyKind.RESTORE).match();
+        ignore(120, restore.with(Field.CT_MARK, CLOSED, CLOSED), flows);
+        List<Action> keep = new ArrayList<>(ConnectionState.loadEntry());
+        keep.addAll(List.of(FLAGS.off(CARRIED).set(), repeated, write(ESTABLISH)));
+        apply(110, restore.with(Field.CT_MARK, CARRIED, CARRIED), keep, flows);
+        int counted = Long.numberOfTrailingZeros(COUNTED);
+        apply(
+                100,
+                restore,
+                List.of(
+                        established.set(),
+                        new Action.Move(Field.CT_MARK, counted, FLAGS.register(), counted, 1),
+                        repeated,
+                        write(ESTABLISH)),
+                flows);
+    }
+
+    private static void apply(int priority, Match match, List<Action> prepare, FlowList flows) {
+        List<Action> actions = new ArrayList<>(prepare);
+        actions.addAll(List.of(new Action.ConntrackClear(), call(PipelineTable.WRITE)));
+        flows.add(
+                PipelineTable.APPLY_COPY,
+                priority,
+                match,
+                ConnectionState.sharedCookie(),
+                new Instruction.ApplyActions(actions));
+    }
+
+    private static void ignore(int priority, Match match, FlowList flows) {
+        flows.add(PipelineTable.APPLY_COPY, priority, match, ConnectionState.sharedCookie());
+    }
+
+    private static List<Action> reversed(List<Action.Move> moves) {
+        return moves.stream()
+                .<Action>map(move -> new Action.Move(
+                        move.destination(), move.destinationOffset(), move.source(), move.sourceOffset(), move.bits()))
+                .toList();
+    }
+}
