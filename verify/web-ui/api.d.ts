@@ -54,7 +54,7 @@ declare namespace Api {
     role: string;
     announced: boolean;
     notAnnouncedReason: string;
-    problems: string[];
+    conditions: { code: string; text: string }[];
     pools: PoolReport[];
     datapath?: SwitchReport;
   }

@@ -5,6 +5,7 @@ import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.proto.v1.Condition;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.GetPoolSlotsResponse;
 import io.quorumlb.proto.v1.HashAlgorithm;
@@ -57,7 +58,11 @@ final class Samples {
                         .setForeignFlows(1)
                         .setRepairedFlows(2))
                 .addProblems("the table built here is not the committed one")
-                .addProblems("1 foreign flow in table 9");
+                .addProblems("1 foreign flow in table 9")
+                .addConditions(Condition.newBuilder()
+                        .setCode("state-differs")
+                        .setText("the table built here is not the committed one"))
+                .addConditions(Condition.newBuilder().setCode("foreign-flows").setText("1 foreign flow in table 9"));
         behind.getReportBuilder()
                 .getPoolsBuilder(0)
                 .setGeneration(6)

@@ -29,9 +29,6 @@ public record Observation(
         String detail,
         boolean hostUnreachable,
         OptionalInt reportedWeight) {
-    /** The detail prefix of an observation that is based only on the absence of a response. */
-    public static final String WEAK = "weak: ";
-
     /** Returns a copy with the given age. */
     public Observation withAge(Duration other) {
         return new Observation(observer, memberId, health, suspicion, other, detail, hostUnreachable, reportedWeight);

@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl.cluster;
 
 import io.quorumlb.lbctl.output.Cell;
+import io.quorumlb.lbctl.output.ConditionText;
 import io.quorumlb.lbctl.output.NodeTable;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -58,9 +59,7 @@ public final class ClusterNodes implements SessionCommand {
         if (datapath.hasConnectionTable()) {
             page.line("connection table: " + NodeTable.connectionTable(datapath.getConnectionTable()));
         }
-        response.getStatus()
-                .getReport()
-                .getProblemsList()
+        ConditionText.lines(response.getStatus().getReport())
                 .forEach(problem -> page.line(new Cell("problem: " + problem, Cell.Tone.WARNING)));
     }
 }

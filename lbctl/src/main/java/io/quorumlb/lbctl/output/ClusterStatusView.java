@@ -261,8 +261,7 @@ public final class ClusterStatusView implements View<GetClusterStatusResponse> {
         }
         page.blankLine().line(new Cell("problems:", Cell.Tone.HEADING));
         for (NodeStatus node : status.getNodesList()) {
-            node.getReport()
-                    .getProblemsList()
+            ConditionText.lines(node.getReport())
                     .forEach(problem -> page.line("%s: %s".formatted(node.getNode(), problem)));
         }
     }

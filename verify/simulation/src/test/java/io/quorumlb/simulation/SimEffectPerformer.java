@@ -172,11 +172,8 @@ final class SimEffectPerformer {
                 new NodeEvent.ProbeFinished(
                         target.memberId(),
                         target.number(),
-                        new ProbeResult(
-                                found.success(),
-                                found.detail(),
-                                found.hostResponded(),
-                                world.weights.read(node.id, host, target.monitor()))));
+                        new ProbeResult(found.success(), found.detail(), found.hostResponded())
+                                .withReportedWeight(world.weights.read(node.id, host, target.monitor()))));
     }
 
     /** Stations answer at once, if the switch lets the question and the answer through. */

@@ -157,7 +157,7 @@ public final class NodeCore {
             }
             case NodeEvent.NeighbourRequestsNotSent(var requests) -> AddressClaims.onRequestsNotSent(step, requests);
             case NodeEvent.CertificatesChecked(var seen, var wall) -> {
-                CertificateState certificates = CertificateState.of(seen, wall);
+                CertificateState certificates = CertificateState.of(step.settings.self(), seen, wall);
                 step.dirty |= !step.certificates.equals(certificates);
                 step.certificates = certificates;
             }

@@ -11,7 +11,7 @@ import io.quorumlb.net.PrefixSet;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.node.core.query.StateFindings;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.ovs.flow.Flow;
@@ -49,7 +49,7 @@ class AdmissionTest {
     private List<String> findings(FindingCode code) {
         return StateFindings.of(n1.state(), cluster.now()).stream()
                 .filter(finding -> finding.code() == code)
-                .map(DoctorFinding::problem)
+                .map(Condition::text)
                 .toList();
     }
 

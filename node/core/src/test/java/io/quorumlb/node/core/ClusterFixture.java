@@ -75,7 +75,7 @@ public final class ClusterFixture {
         return member % 2 == 1 ? "p2" : "p3";
     }
 
-    private static Segment segment(String name, int octet) {
+    static Segment segment(String name, int octet) {
         SortedMap<NodeId, Ipv4Address> gateways = new TreeMap<>();
         for (NodeId node : NODES) {
             gateways.put(node, address(octet, 250 + number(node)));

@@ -11,7 +11,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.state.CommittedDigest;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -30,7 +30,7 @@ class CommittedStateCheckTest {
     private List<String> findings(NodeDriver node) {
         return StateFindings.of(node.state(), cluster.now()).stream()
                 .filter(finding -> finding.code() == FindingCode.STATE_DIFFERS)
-                .map(DoctorFinding::problem)
+                .map(Condition::text)
                 .toList();
     }
 

@@ -14,6 +14,8 @@ import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.report.UnservedListeners;
+import io.quorumlb.node.core.report.state.Condition;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.ovs.flow.Action;
@@ -143,11 +145,14 @@ class EmptyPoolPolicyTest {
                 List.of(),
                 UnservedListeners.of(cluster.node(ClusterFixture.N2).state().cluster()));
         allDie();
-        List<String> found = List.of("web-http is down: pool web has no healthy members (0 of 4 eligible)");
+        List<Condition> found = List.of(new Condition(
+                FindingCode.POOL_EMPTY,
+                new Condition.Subject("", "pool/web"),
+                "web-http is down: pool web has no healthy members (0 of 4 eligible)"));
         for (NodeDriver node : cluster.nodes()) {
             assertEquals(found, UnservedListeners.of(node.state().cluster()));
             assertTrue(
-                    node.report().problems().containsAll(found),
+                    node.report().conditions().containsAll(found),
                     () -> node.report().problems().toString());
         }
         comesBack(3);

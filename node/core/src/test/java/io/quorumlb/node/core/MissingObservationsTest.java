@@ -21,7 +21,7 @@ import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.MissingObservations;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
@@ -54,7 +54,7 @@ class MissingObservationsTest {
     private List<String> findings(NodeId node, FindingCode code) {
         return StateFindings.of(state(node), cluster.now()).stream()
                 .filter(finding -> finding.code() == code)
-                .map(DoctorFinding::problem)
+                .map(Condition::text)
                 .toList();
     }
 

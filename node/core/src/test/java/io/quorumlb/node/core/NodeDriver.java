@@ -286,8 +286,8 @@ public final class NodeDriver {
         var event = new NodeEvent.ProbeFinished(
                 member,
                 target.number(),
-                new ProbeResult(
-                        answers, "probe", !silent.contains(member), weights.getOrDefault(member, OptionalInt.empty())));
+                new ProbeResult(answers, "probe", !silent.contains(member))
+                        .withReportedWeight(weights.getOrDefault(member, OptionalInt.empty())));
         Duration takes =
                 silent.contains(member) ? target.monitor().timeout() : latency.getOrDefault(member, Duration.ZERO);
         if (takes.isZero()) {

@@ -13,7 +13,7 @@ import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.Observations;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -136,7 +136,7 @@ class ProbeSchedulerTest {
         assertEquals(List.of(sentence), n1.said("cannot send probes"), "once");
         assertEquals(List.of(sentence), n1.report().problems());
         assertEquals(
-                List.of(new DoctorFinding(ClusterFixture.N1.value(), FindingCode.CANNOT_ASK, sentence)),
+                List.of(Condition.ofNode(ClusterFixture.N1.value(), FindingCode.CANNOT_ASK, sentence)),
                 StateFindings.of(n1.state(), cluster.now()).stream()
                         .filter(finding -> finding.code() == FindingCode.CANNOT_ASK)
                         .toList());

@@ -12,6 +12,7 @@ import io.quorumlb.node.core.query.GenerationVerification;
 import io.quorumlb.node.core.query.GenerationVerifications;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.LastCommit;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeState;
@@ -150,8 +151,11 @@ class ServiceReadinessTest {
         assertTrue(in(ClusterFixture.N1), "n2 is dead and n3 has left: n1 is the last");
         assertTrue(n1.report().announced());
         assertTrue(
-                n1.report().problems().stream()
-                        .anyMatch(problem -> problem.startsWith("asked to leave service, but the leader has not")),
+                n1.report()
+                        .condition(FindingCode.LEAVE_PENDING)
+                        .filter(condition ->
+                                condition.text().startsWith("asked to leave service, but the leader has not"))
+                        .isPresent(),
                 n1.report()::toString);
     }
 

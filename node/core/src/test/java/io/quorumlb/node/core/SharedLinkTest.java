@@ -33,11 +33,11 @@ import io.quorumlb.node.core.query.GenerationVerifications;
 import io.quorumlb.node.core.query.LinkCheck;
 import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.query.VipCheck;
+import io.quorumlb.node.core.report.NodeConditions;
 import io.quorumlb.node.core.report.NodeHealthEvaluator;
-import io.quorumlb.node.core.report.NodeProblems;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeSettings;
@@ -162,8 +162,9 @@ class SharedLinkTest {
         String message = "host 02:00:00:00:77:01 also answers for gateway or source address 192.0.2.251";
         assertEquals(List.of(message), service(VIP).reasons());
         assertEquals(
-                List.of(new DoctorFinding("n1", FindingCode.ADDRESS_CONFLICT, message)),
-                NodeProblems.of(node.state()).findings());
+                List.of(Condition.ofNode("n1", FindingCode.ADDRESS_CONFLICT, message)
+                        .about(Condition.Kind.ADDRESS, GATEWAY.toString())),
+                NodeConditions.of(node.state()));
 
         node.stations.remove(GATEWAY);
         run(1);
@@ -260,9 +261,7 @@ class SharedLinkTest {
     }
 
     private List<FindingCode> findings() {
-        return StateFindings.of(node.state(), now).stream()
-                .map(DoctorFinding::code)
-                .toList();
+        return StateFindings.of(node.state(), now).stream().map(Condition::code).toList();
     }
 
     private void setHostAddresses(IpAddress... addresses) {

@@ -16,7 +16,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.install.TrafficCounters;
 import io.quorumlb.node.core.query.StateFindings;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.ovs.flow.Flow;
@@ -141,7 +141,7 @@ class SourceNatClusterTest {
         Function<Duration, List<String>> findings = later ->
                 StateFindings.of(cluster.node(N2).state(), cluster.now().plus(later)).stream()
                         .filter(finding -> finding.code() == FindingCode.SOURCE_PORTS_EXHAUSTED)
-                        .map(DoctorFinding::problem)
+                        .map(Condition::text)
                         .toList();
         assertEquals(List.of(), findings.apply(Duration.ZERO));
         count(new FlowCounterKey.Dropped(DropCause.NO_SOURCE_PORT, PipelineTable.TRANSLATED.id(), WEB, FAR), 3);

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.query.StateFindings;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -29,12 +29,12 @@ class StateFindingsTest {
     private final SimCluster cluster = SimCluster.converged();
     private final NodeDriver n2 = cluster.node(ClusterFixture.N2);
 
-    private List<DoctorFinding> findings(NodeId node) {
+    private List<Condition> findings(NodeId node) {
         return StateFindings.of(cluster.node(node).state(), cluster.now());
     }
 
     private List<FindingCode> codes(NodeId node) {
-        return findings(node).stream().map(DoctorFinding::code).toList();
+        return findings(node).stream().map(Condition::code).toList();
     }
 
     private static SwitchDatabase database(
@@ -62,7 +62,7 @@ class StateFindingsTest {
                 both));
         assertEquals(
                 List.of(
-                        new DoctorFinding(
+                        Condition.ofNode(
                                 ClusterFixture.N2.value(),
                                 FindingCode.OPENFLOW_VERSION,
                                 "bridge br-lb: protocols is OpenFlow13,OpenFlow14, must include OpenFlow15, the only version that the controller supports")),
@@ -71,7 +71,7 @@ class StateFindingsTest {
             read(database(
                     Optional.of(bridge("secure", List.of(), List.of("OpenFlow15"), value)), new TreeMap<>(), both));
             assertEquals(
-                    List.of(new DoctorFinding(
+                    List.of(Condition.ofNode(
                             ClusterFixture.N2.value(),
                             FindingCode.IN_BAND,
                             "bridge br-lb: other_config:disable-in-band is %s, must be true; otherwise the switch may add hidden in-band flows"
@@ -80,7 +80,7 @@ class StateFindingsTest {
         }
         read(database(Optional.of(bridge("secure", List.of(), List.of(), "true")), new TreeMap<>(), both));
         assertTrue(
-                findings(ClusterFixture.N2).getFirst().problem().contains("protocols is not set"),
+                findings(ClusterFixture.N2).getFirst().text().contains("protocols is not set"),
                 findings(ClusterFixture.N2)::toString);
     }
 
@@ -104,9 +104,9 @@ class StateFindingsTest {
         n2.ovs.flows.put(key, new Flow(key, good.cookie(), List.of()));
         n2.deliver(new NodeEvent.FlowsModified());
         cluster.run(Duration.ofSeconds(10));
-        List<DoctorFinding> found = findings(ClusterFixture.N2);
+        List<Condition> found = findings(ClusterFixture.N2);
         assertEquals(List.of(FindingCode.FLOWS_ALTERED), codes(ClusterFixture.N2));
-        String sentence = found.getFirst().problem();
+        String sentence = found.getFirst().text();
         assertTrue(
                 sentence.matches("another program changed quorumlb flows, last \\d s ago: altered .* was .*;"
                         + " repaired since the controller started: 0 deleted, 0 added, 1 altered"),
@@ -136,7 +136,7 @@ class StateFindingsTest {
         n2.ovs.flows.put(key, new Flow(key, 0xdeadbeefL, List.of()));
         cluster.run(Duration.ofSeconds(5));
         assertEquals(List.of(FindingCode.FOREIGN_FLOWS), codes(ClusterFixture.N2));
-        String sentence = findings(ClusterFixture.N2).getFirst().problem();
+        String sentence = findings(ClusterFixture.N2).getFirst().text();
         assertTrue(sentence.startsWith("1 foreign flows in the bridge, first: "), sentence);
         n2.ovs.flows.remove(key);
         cluster.run(Duration.ofSeconds(5));
@@ -160,7 +160,7 @@ class StateFindingsTest {
                 List.of("port x-p2 of segment p2 is missing from the bridge"),
                 findings(ClusterFixture.N2).stream()
                         .filter(finding -> finding.code() == FindingCode.PORT_MISSING)
-                        .map(DoctorFinding::problem)
+                        .map(Condition::text)
                         .toList());
     }
 
@@ -174,7 +174,7 @@ class StateFindingsTest {
         assertEquals(List.of(FindingCode.SWITCH_SETTING), codes(ClusterFixture.N2));
         assertEquals(
                 "other_config:n-revalidator-threads is not set in OVSDB",
-                findings(ClusterFixture.N2).getFirst().problem());
+                findings(ClusterFixture.N2).getFirst().text());
         read(database(Optional.empty(), new TreeMap<>(), both));
         assertEquals(List.of(FindingCode.BRIDGE_MISSING), codes(ClusterFixture.N2));
         var open = bridge("standalone", List.of("tcp:10.0.0.9:6653"), List.of("OpenFlow14", "OpenFlow15"), "true");
@@ -196,7 +196,7 @@ class StateFindingsTest {
         n2.deliver(new NodeEvent.AnnouncementRead(false, "BIRD cannot be reached at bird.ctl"));
         cluster.run(Duration.ofMillis(100));
         assertEquals(
-                List.of(new DoctorFinding(
+                List.of(Condition.ofNode(
                         ClusterFixture.N2.value(),
                         FindingCode.ANNOUNCER,
                         "route announcer: BIRD cannot be reached at bird.ctl")),
@@ -211,7 +211,7 @@ class StateFindingsTest {
         cluster.until(() -> codes(ClusterFixture.N1).contains(FindingCode.BLIND_NODE), Duration.ofSeconds(10));
         assertEquals(
                 ClusterFixture.N3.value(),
-                findings(ClusterFixture.N1).getFirst().node());
+                findings(ClusterFixture.N1).getFirst().subject().node());
         assertEquals(List.of(), codes(ClusterFixture.N2));
     }
 
@@ -224,7 +224,7 @@ class StateFindingsTest {
                 List.of("the leader receives gossip from 1 of 3 voters (2 required)"),
                 findings(ClusterFixture.N1).stream()
                         .filter(finding -> finding.code() == FindingCode.DEAF_LEADER)
-                        .map(DoctorFinding::problem)
+                        .map(Condition::text)
                         .toList());
         cluster.cut.clear();
         cluster.until(() -> !codes(ClusterFixture.N1).contains(FindingCode.DEAF_LEADER), Duration.ofSeconds(10));

@@ -17,10 +17,10 @@ import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.report.ClusterViews;
-import io.quorumlb.node.core.report.NodeProblems;
+import io.quorumlb.node.core.report.NodeConditions;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.VipHealth;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
 import java.time.Duration;
@@ -104,8 +104,9 @@ class VipStatusTest {
         String message = "host 02:00:00:00:77:01 also answers for VIP 10.30.0.53";
         assertEquals(List.of(message), cluster.service(N1, OF_N3).reasons());
         assertEquals(
-                List.of(new DoctorFinding("n3", FindingCode.VIP_CONFLICT, message)),
-                NodeProblems.of(sim.node(N3).state()).findings());
+                List.of(Condition.ofNode("n3", FindingCode.VIP_CONFLICT, message)
+                        .about(Condition.Kind.ADDRESS, OF_N3.toString())),
+                NodeConditions.of(sim.node(N3).state()));
         assertEquals(1, sim.node(N3).said("another host answers").size());
         assertEquals(owner, cluster.owner(OF_N3));
         assertEquals(List.of(), sim.node(N3).wanted(NodeEffect.ChangeSwitch.class));

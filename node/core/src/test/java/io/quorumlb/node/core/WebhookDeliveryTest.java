@@ -16,7 +16,7 @@ import io.quorumlb.consensus.webhook.WebhookCommand;
 import io.quorumlb.consensus.webhook.WebhookMessage;
 import io.quorumlb.consensus.webhook.WebhookPatch;
 import io.quorumlb.node.core.query.StateFindings;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -126,7 +126,7 @@ class WebhookDeliveryTest {
         assertTrue(millis >= 12_000 && millis < 17_000, "1 + 2 + 4 + 8 s less jitter, but was " + millis);
         assertEquals(1, sent("ops").getLast().lost());
         assertTrue(StateFindings.of(cluster.node(N1).state(), cluster.now()).stream()
-                .map(DoctorFinding::code)
+                .map(Condition::code)
                 .toList()
                 .containsAll(List.of(FindingCode.WEBHOOK_FAILING, FindingCode.WEBHOOK_LOSS)));
     }

@@ -3,7 +3,7 @@ package io.quorumlb.node.doctor;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.datapath.ConntrackSysctl;
 import io.quorumlb.linux.datapath.ReceiveBuffers;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import java.nio.file.Path;
@@ -16,14 +16,14 @@ import java.util.TreeMap;
 /** Checks the host settings that the connection table depends on. */
 final class ConnectionTableChecks {
     private final String node;
-    private final List<DoctorFinding> findings = new ArrayList<>();
+    private final List<Condition> findings = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
     ConnectionTableChecks(String node) {
         this.node = node;
     }
 
-    List<DoctorFinding> findings() {
+    List<Condition> findings() {
         return List.copyOf(findings);
     }
 
@@ -93,6 +93,6 @@ final class ConnectionTableChecks {
     }
 
     private void add(FindingCode code, String problem) {
-        findings.add(new DoctorFinding(node, code, problem));
+        findings.add(Condition.ofNode(node, code, problem));
     }
 }

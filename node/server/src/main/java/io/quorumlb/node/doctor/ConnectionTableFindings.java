@@ -1,6 +1,6 @@
 package io.quorumlb.node.doctor;
 
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.proto.v1.Examination;
 
@@ -21,7 +21,7 @@ public final class ConnectionTableFindings {
             return examination;
         }
         return examination.toBuilder()
-                .addFindings(FindingCodec.toWire(new DoctorFinding(
+                .addFindings(FindingCodec.toWire(Condition.ofNode(
                         examination.getNode(),
                         FindingCode.CONNECTION_TABLE_FULL,
                         "the connection table has reached %d %% of a limit".formatted(percent))))

@@ -8,7 +8,7 @@ import io.quorumlb.node.core.report.ClusterView;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.ServiceHealth;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.NodeRecord;
 import io.quorumlb.node.core.report.state.NodeReport;
@@ -121,7 +121,7 @@ public final class Diagnosis {
     }
 
     private void add(String node, FindingCode code, String problem) {
-        merge(FindingCodec.toWire(new DoctorFinding(node, code, problem)));
+        merge(FindingCodec.toWire(Condition.ofNode(node, code, problem)));
     }
 
     private List<NodeResponse> examined() {

@@ -4,7 +4,8 @@ import io.quorumlb.linux.datapath.ConntrackSysctl;
 import io.quorumlb.node.core.query.RequiredTimeouts;
 import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.state.CertificateReport;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.setup.SharedLink;
@@ -139,8 +140,11 @@ public final class Doctor implements AutoCloseable {
     private Examination run() {
         NodeState now = state.get();
         String self = now.settings().self().value();
-        List<DoctorFinding> found = new ArrayList<>(ofState(now, new MonotonicTime(nanoTime.getAsLong())));
+        List<Condition> found = new ArrayList<>(ofState(now, new MonotonicTime(nanoTime.getAsLong())));
         HostEnvironment host = reader.read(clock.step(), wall.instant());
+        // The host checks read the certificates again, so their result replaces the reported one.
+        found.removeIf(condition ->
+                condition.code() == FindingCode.CERTIFICATE_ENDS || condition.code() == FindingCode.CERTIFICATE_ENDED);
         found.addAll(HostChecks.of(self, host));
         found.addAll(HostChecks.ofSharedLinks(self, reader.largeReceiveOffloads()));
         var table = new ConnectionTableChecks(self);
@@ -155,14 +159,14 @@ public final class Doctor implements AutoCloseable {
                 .build();
     }
 
-    private static List<DoctorFinding> ofState(NodeState now, MonotonicTime time) {
-        List<DoctorFinding> found = new ArrayList<>(StateFindings.of(now, time));
+    private static List<Condition> ofState(NodeState now, MonotonicTime time) {
+        List<Condition> found = new ArrayList<>(StateFindings.of(now, time));
         QuorumFindings.of(now, time).ifPresent(found::add);
         return found;
     }
 
     private static Examination examination(
-            String self, String programVersion, List<DoctorFinding> found, InstantSource wall) {
+            String self, String programVersion, List<Condition> found, InstantSource wall) {
         var examination =
                 Examination.newBuilder().setNode(self).setAnswered(true).setProgramVersion(programVersion);
         found.forEach(finding -> examination.addFindings(FindingCodec.toWire(finding)));

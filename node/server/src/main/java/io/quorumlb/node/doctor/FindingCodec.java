@@ -1,6 +1,6 @@
 package io.quorumlb.node.doctor;
 
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.proto.v1.Finding;
 import io.quorumlb.proto.v1.FindingSeverity;
 
@@ -8,16 +8,17 @@ import io.quorumlb.proto.v1.FindingSeverity;
 final class FindingCodec {
     private FindingCodec() {}
 
-    static Finding toWire(DoctorFinding finding) {
+    static Finding toWire(Condition finding) {
         return Finding.newBuilder()
-                .setNode(finding.node())
+                .setNode(finding.subject().node())
+                .setObject(finding.subject().object())
                 .setSeverity(
                         switch (finding.code().severity()) {
                             case ERROR -> FindingSeverity.FINDING_SEVERITY_ERROR;
                             case WARNING -> FindingSeverity.FINDING_SEVERITY_WARNING;
                         })
                 .setCode(finding.code().code())
-                .setProblem(finding.problem())
+                .setProblem(finding.text())
                 .setRemedy(finding.code().remedy())
                 .build();
     }

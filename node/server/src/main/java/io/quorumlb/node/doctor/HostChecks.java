@@ -2,7 +2,7 @@ package io.quorumlb.node.doctor;
 
 import io.quorumlb.linux.network.Offload;
 import io.quorumlb.node.core.report.state.CertificateReport;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.proto.v1.AuditRecord;
 import java.time.Duration;
@@ -25,14 +25,14 @@ final class HostChecks {
     static final Duration RECENT = Duration.ofHours(1);
 
     private final String node;
-    private final List<DoctorFinding> found = new ArrayList<>();
+    private final List<Condition> found = new ArrayList<>();
 
     private HostChecks(String node) {
         this.node = node;
     }
 
     /** Returns the findings for the node's host. */
-    static List<DoctorFinding> of(String node, HostEnvironment host) {
+    static List<Condition> of(String node, HostEnvironment host) {
         var checks = new HostChecks(node);
         host.offloads()
                 .forEach((name, on) ->
@@ -70,7 +70,7 @@ final class HostChecks {
      *
      * @param largeReceive by interface: true if LRO is on
      */
-    static List<DoctorFinding> ofSharedLinks(String node, SortedMap<String, HostReading<Boolean>> largeReceive) {
+    static List<Condition> ofSharedLinks(String node, SortedMap<String, HostReading<Boolean>> largeReceive) {
         var checks = new HostChecks(node);
         largeReceive.forEach(
                 (name, on) -> checks.offload(FindingCode.SHARED_LINK_LRO, "LRO of shared interface " + name, on));
@@ -78,7 +78,7 @@ final class HostChecks {
     }
 
     private void add(FindingCode code, String problem) {
-        found.add(new DoctorFinding(node, code, problem));
+        found.add(Condition.ofNode(node, code, problem));
     }
 
     private void unknown(String subject, String reason) {

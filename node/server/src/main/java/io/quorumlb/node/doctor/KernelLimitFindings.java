@@ -1,6 +1,6 @@
 package io.quorumlb.node.doctor;
 
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.limits.KernelLimit;
 import io.quorumlb.node.limits.LimitStatus;
@@ -17,7 +17,7 @@ public final class KernelLimitFindings {
         for (LimitStatus status : limits) {
             if (status.nearlyFull()) {
                 extended.addFindings(FindingCodec.toWire(
-                        new DoctorFinding(examination.getNode(), FindingCode.KERNEL_LIMIT, status.describe())));
+                        Condition.ofNode(examination.getNode(), FindingCode.KERNEL_LIMIT, status.describe())));
             } else if (status.value() < status.desired()
                     && (status.limit() == KernelLimit.CONNTRACK_ENTRIES
                             || status.limit() == KernelLimit.CONNTRACK_BUCKETS)) {

@@ -3,7 +3,7 @@ package io.quorumlb.node.doctor;
 import io.quorumlb.consensus.log.RaftMembers;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.report.JoinProgress;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -25,7 +25,7 @@ public final class MembershipFindings {
         if (!state.log().caughtUp()) {
             return examination;
         }
-        List<DoctorFinding> found = new ArrayList<>(voters(raft));
+        List<Condition> found = new ArrayList<>(voters(raft));
         for (NodeId node : state.settings().nodes()) {
             JoinProgress.blocker(state, node, now)
                     .or(() -> raft.unreplicated().contains(node)
@@ -33,17 +33,17 @@ public final class MembershipFindings {
                                     "is not in Raft's configuration yet; check that the leader reaches its Raft port")
                             : Optional.empty())
                     .ifPresent(cause -> found.add(
-                            new DoctorFinding(node.value(), FindingCode.JOIN_INCOMPLETE, "the node " + cause)));
+                            Condition.ofNode(node.value(), FindingCode.JOIN_INCOMPLETE, "the node " + cause)));
         }
         var extended = examination.toBuilder();
         found.forEach(finding -> extended.addFindings(FindingCodec.toWire(finding)));
         return extended.build();
     }
 
-    static List<DoctorFinding> voters(RaftMembers raft) {
+    static List<Condition> voters(RaftMembers raft) {
         return raft.voterDifferences().isEmpty() || raft.differingFor().compareTo(CHANGE_LIMIT) < 0
                 ? List.of()
-                : List.of(new DoctorFinding(
-                        "", FindingCode.RAFT_VOTERS_DIFFER, String.join("; ", raft.voterDifferences())));
+                : List.of(Condition.ofCluster(
+                        FindingCode.RAFT_VOTERS_DIFFER, String.join("; ", raft.voterDifferences())));
     }
 }

@@ -5,7 +5,7 @@ import io.quorumlb.node.core.report.ClusterView;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.LastCommit;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -21,7 +21,7 @@ final class QuorumFindings {
      * Returns the finding for a node that has had no leader for longer than an election takes. It concerns the cluster
      * if no reachable node leads, and otherwise only this node.
      */
-    static Optional<DoctorFinding> of(NodeState state, MonotonicTime now) {
+    static Optional<Condition> of(NodeState state, MonotonicTime now) {
         Duration leaderless = LastCommit.leaderless(state, now);
         if (leaderless.isZero()) {
             return Optional.empty();
@@ -29,7 +29,7 @@ final class QuorumFindings {
         ClusterView view = ClusterViews.of(state, now);
         Optional<NodeView> leader = leader(view);
         if (leader.isPresent()) {
-            return Optional.of(new DoctorFinding(
+            return Optional.of(Condition.ofNode(
                     state.settings().self().value(),
                     FindingCode.NO_LEADER,
                     "the node has had no Raft leader for %d s, although %s is the leader"
@@ -39,8 +39,7 @@ final class QuorumFindings {
                 .filter(node -> !node.reachable())
                 .map(node -> "; %s %s".formatted(node.node(), ClusterViews.describeUnreachable(node)))
                 .collect(Collectors.joining());
-        return Optional.of(new DoctorFinding(
-                "",
+        return Optional.of(Condition.ofCluster(
                 FindingCode.NO_QUORUM,
                 "no Raft leader for %d s as seen from %s; an election needs %d of %d voters. Writes fail and failed members keep receiving traffic%s"
                         .formatted(

@@ -1,6 +1,6 @@
 package io.quorumlb.node.doctor;
 
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.setup.SavedRuleset;
 import io.quorumlb.proto.v1.Examination;
@@ -14,7 +14,7 @@ public final class SavedRulesetFindings {
     public static Examination extend(Examination examination, List<SavedRuleset.Copy> copies) {
         Examination.Builder extended = examination.toBuilder();
         copies.forEach(copy -> extended.addFindings(FindingCodec.toWire(
-                new DoctorFinding(examination.getNode(), FindingCode.FIREWALL_SAVED_TABLE, copy.describe()))));
+                Condition.ofNode(examination.getNode(), FindingCode.FIREWALL_SAVED_TABLE, copy.describe()))));
         return extended.build();
     }
 }

@@ -3,7 +3,7 @@ package io.quorumlb.node.doctor;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.ServiceHealth.State;
 import io.quorumlb.node.core.report.VipHealth;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,7 +21,7 @@ final class ServiceFindings {
     private ServiceFindings() {}
 
     /** Returns the findings. Empty pools are omitted, because every node reports them itself. */
-    static List<DoctorFinding> of(List<ServiceHealth> services) {
+    static List<Condition> of(List<ServiceHealth> services) {
         Map<Kind, List<String>> byKind = new LinkedHashMap<>();
         services.stream()
                 .filter(service ->
@@ -45,12 +45,11 @@ final class ServiceFindings {
                 : FindingCode.SERVICE_DOWN;
     }
 
-    private static DoctorFinding toFinding(Kind kind, List<String> names) {
+    private static Condition toFinding(Kind kind, List<String> names) {
         String named = names.stream().limit(NAMES_MAX).collect(Collectors.joining(", "));
         String more = names.size() > NAMES_MAX ? " and %d more".formatted(names.size() - NAMES_MAX) : "";
         boolean down = kind.code != FindingCode.SERVICE_DEGRADED;
-        return new DoctorFinding(
-                "",
+        return Condition.ofCluster(
                 kind.code,
                 "%s%s %s: %s".formatted(named, more, down ? "down" : "degraded", String.join("; ", kind.reasons)));
     }

@@ -41,7 +41,7 @@ final class DialogueProbe {
                         .formatted(i + 1, PlainText.of(steps.get(i).toString(), EXCERPT_MAX), found));
             }
         }
-        return new ProbeResult(true, "expected response in %d ms".formatted(deadline.elapsedMillis()));
+        return new ProbeResult(true, "expected response").withLatency(deadline.elapsedMillis());
     }
 
     private void perform(ProbeStep step) throws IOException {

@@ -118,7 +118,7 @@ final class DnsProbe {
                     .formatted(check.question().type(), check.question().name()));
         }
         if (check.expect().isEmpty() || answers.stream().anyMatch(this::matches)) {
-            return new ProbeResult(true, "%s in %d ms".formatted(code, deadline.elapsedMillis()));
+            return new ProbeResult(true, code).withLatency(deadline.elapsedMillis());
         }
         // Sorted, because servers rotate their answers and every new detail is gossiped.
         return Prober.failed("'%s' is not among the answers: %s"

@@ -99,8 +99,8 @@ final class GrpcProbe implements Http2Call.Listener {
         return switch (code) {
             case OK -> {
                 ServingStatus status = HealthCheckResponse.parseFrom(message()).getStatus();
-                yield new ProbeResult(
-                        status == ServingStatus.SERVING, "%s in %d ms".formatted(status, deadline.elapsedMillis()));
+                yield new ProbeResult(status == ServingStatus.SERVING, status.name())
+                        .withLatency(deadline.elapsedMillis());
             }
             case UNIMPLEMENTED -> Prober.failed("no health service (UNIMPLEMENTED)");
             case NOT_FOUND -> Prober.failed("unknown service '%s' (NOT_FOUND)".formatted(service));

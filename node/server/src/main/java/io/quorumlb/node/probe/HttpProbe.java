@@ -68,11 +68,11 @@ final class HttpProbe {
             return result;
         }
         if (code == VERSION_NOT_SUPPORTED) {
-            throw new ProbeFailure(ProbeFailure.Kind.WANTS_HTTP_2, result.detail());
+            throw new ProbeFailure(ProbeFailure.Kind.WANTS_HTTP_2, result.text());
         }
         boolean wantsTls =
                 check.tls().isEmpty() && code == BAD_REQUEST && WrongProtocol.demandsTls(received, received.length);
-        return wantsTls ? Prober.failed(result.detail() + ": " + WrongProtocol.TLS) : result;
+        return wantsTls ? Prober.failed(result.text() + ": " + WrongProtocol.TLS) : result;
     }
 
     private static String request(ProbeTarget target, MonitorCheck.Http check) {

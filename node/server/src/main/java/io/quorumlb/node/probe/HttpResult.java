@@ -18,7 +18,8 @@ final class HttpResult {
     private final ExpectedHttpResponse expected;
     private final int status;
     private final OptionalInt weight;
-    private final String detail;
+    private final String text;
+    private final long latencyMillis;
 
     /**
      * Evaluates the head of a response.
@@ -33,7 +34,8 @@ final class HttpResult {
         this.weight = number.matches()
                 ? OptionalInt.of(Math.min(Integer.parseInt(number.group(1)), TableMember.WEIGHT_MAX))
                 : OptionalInt.empty();
-        this.detail = "%d%s in %d ms".formatted(status, describeWeight(value), deadline.elapsedMillis());
+        this.text = status + describeWeight(value);
+        this.latencyMillis = deadline.elapsedMillis();
     }
 
     private String describeWeight(String value) {
@@ -62,12 +64,14 @@ final class HttpResult {
 
     /** Returns the result of a response whose body does not matter. */
     ProbeResult withoutBody() {
-        return new ProbeResult(drains() || expected.statuses().contains(status), detail, true, weight);
+        return new ProbeResult(drains() || expected.statuses().contains(status), text)
+                .withLatency(latencyMillis)
+                .withReportedWeight(weight);
     }
 
     /** Returns the result after the body has been searched. */
     ProbeResult withBody(BodySearch search) {
-        ProbeResult result = search.result(detail);
+        ProbeResult result = search.result(text);
         return result.success() ? withoutBody() : result;
     }
 }

@@ -38,7 +38,7 @@ final class IcmpProbe {
             long limit = target.timeout().toMillis();
             return replied.completeOnTimeout(false, limit, TimeUnit.MILLISECONDS)
                             .join()
-                    ? new ProbeResult(true, "echo reply in %d ms".formatted(deadline.elapsedMillis()))
+                    ? new ProbeResult(true, "echo reply").withLatency(deadline.elapsedMillis())
                     : Prober.silent("no echo reply within %d ms".formatted(limit));
         } catch (LinuxException e) {
             boolean unprivileged = e.notPermitted() && e.call().equals("socket");

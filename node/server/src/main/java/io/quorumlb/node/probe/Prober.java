@@ -26,7 +26,7 @@ import javax.net.ssl.SSLEngine;
  */
 public final class Prober {
     /** Limits the detail to a table row; part of its text comes from the member. */
-    private static final int DETAIL_MAX = 200;
+    static final int DETAIL_MAX = 200;
 
     private final TlsEngines engines;
     private final IcmpProbe icmp = new IcmpProbe();
@@ -104,7 +104,7 @@ public final class Prober {
     private ProbeResult tcp(ProbeTarget target) throws IOException {
         Deadline deadline = start(target);
         try (var _ = new ProbeConnection(target, deadline, closer)) {
-            return new ProbeResult(true, "connected in %d ms".formatted(deadline.elapsedMillis()));
+            return new ProbeResult(true, "connected").withLatency(deadline.elapsedMillis());
         }
     }
 
@@ -141,14 +141,13 @@ public final class Prober {
         try (var connection = new ProbeConnection(target, deadline, closer)) {
             try {
                 String version = connection.startTls(engine).version();
-                return new ProbeResult(true, "%s in %d ms".formatted(version, deadline.elapsedMillis()));
+                return new ProbeResult(true, version).withLatency(deadline.elapsedMillis());
             } catch (IOException e) {
                 // TLS 1.3 rejects a client without a certificate after the handshake, TLS 1.2 during it.
                 if (connection.isExhausted() || !engines.requestedClientCertificate(engine)) {
                     throw e;
                 }
-                return new ProbeResult(
-                        true, "TLS up to the client certificate in %d ms".formatted(deadline.elapsedMillis()));
+                return new ProbeResult(true, "TLS up to the client certificate").withLatency(deadline.elapsedMillis());
             }
         }
     }

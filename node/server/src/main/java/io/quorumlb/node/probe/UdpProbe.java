@@ -2,7 +2,6 @@ package io.quorumlb.node.probe;
 
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.MonitorCheck.Silence;
-import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import java.io.IOException;
@@ -61,13 +60,12 @@ final class UdpProbe {
             return switch (check.silence()) {
                 case Silence.FAILURE -> Prober.silent("no response within %d ms".formatted(limitMillis));
                 case Silence.WEAKLY_UP ->
-                    new ProbeResult(
-                            true, Observation.WEAK + "no response within %d ms counts as up".formatted(limitMillis));
+                    ProbeResult.weakSuccess("no response within %d ms counts as up".formatted(limitMillis));
             };
         }
         if (!check.expect().occurIn(response.getData(), response.getLength())) {
             return Prober.failed("the response of %d bytes lacks the expected content".formatted(response.getLength()));
         }
-        return new ProbeResult(true, "%d bytes in %d ms".formatted(response.getLength(), deadline.elapsedMillis()));
+        return new ProbeResult(true, response.getLength() + " bytes").withLatency(deadline.elapsedMillis());
     }
 }

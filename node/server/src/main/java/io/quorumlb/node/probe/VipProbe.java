@@ -2,6 +2,7 @@ package io.quorumlb.node.probe;
 
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.PlainText;
 import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.health.state.ProbeResult;
@@ -106,8 +107,8 @@ final class VipProbe {
         if (!(attempt instanceof ProbeAttempt.Sent<ProbeResult>(var result)) || result.success()) {
             return attempt;
         }
-        String detail = "at VIP %s: %s".formatted(atVip.key().address(), result.detail());
-        return new ProbeAttempt.Sent<>(result.hostResponded() ? Prober.failed(detail) : Prober.silent(detail));
+        String text = "at VIP %s: %s".formatted(atVip.key().address(), result.text());
+        return new ProbeAttempt.Sent<>(result.withText(PlainText.of(text, Prober.DETAIL_MAX)));
     }
 
     /** Returns true if the address accepts or refuses a TCP connection. Either shows that the host has the address. */

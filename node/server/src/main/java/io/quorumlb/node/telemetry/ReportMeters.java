@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.Tags;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.node.core.report.state.CertificateReport;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.PoolReport;
@@ -115,6 +116,7 @@ final class ReportMeters {
                             "1 while the BGP session is Established",
                             Tags.of("session", session.name()),
                             flag(session.established())));
+            present.conditions().forEach(this::update);
             update(present.certificates());
             objects.sweep();
         });
@@ -126,6 +128,20 @@ final class ReportMeters {
                 "1 for the node's current Raft role, 0 for the other roles",
                 Tags.of("role", role),
                 flag(present));
+    }
+
+    private void update(Condition condition) {
+        objects.gauge(
+                "quorumlb.condition",
+                "1 for each problem that this node reports, by doctor code and by affected node and object; absent otherwise",
+                Tags.of(
+                        "code",
+                        condition.code().code(),
+                        "node",
+                        condition.subject().node(),
+                        "object",
+                        condition.subject().object()),
+                1);
     }
 
     private void update(PoolReport pool) {

@@ -52,7 +52,7 @@ final class GossipEntryCodec {
     private static EntryContent content(NodeId owner, EntryKey key, ByteString bytes) {
         try {
             return switch (key.kind()) {
-                case EntryKey.NODE -> new EntryContent.OfNode(ReportCodec.fromWire(NodeReport.parseFrom(bytes)));
+                case EntryKey.NODE -> new EntryContent.OfNode(ReportCodec.fromWire(owner, NodeReport.parseFrom(bytes)));
                 case EntryKey.POOL -> pool(key, PoolReport.parseFrom(bytes));
                 case EntryKey.MEMBER -> ObservationCodec.fromWire(owner, key.id(), ObservationRecord.parseFrom(bytes));
                 default -> new EntryContent.Unknown();

@@ -70,6 +70,7 @@ public final class ReportCodec {
                 .setFeatureLevel(report.featureLevel())
                 .setDisk(report.disk())
                 .addAllProblems(report.problems());
+        report.conditions().forEach(condition -> message.addConditions(ConditionCodec.toWire(condition)));
         report.committed()
                 .ifPresent(known -> message.setCommittedIndex(known.index())
                         .setCommittedDigest(known.digest().hex()));
@@ -96,7 +97,7 @@ public final class ReportCodec {
     }
 
     /** Decodes a node report. */
-    public static NodeReport fromWire(io.quorumlb.proto.v1.NodeReport message) {
+    public static NodeReport fromWire(NodeId reporter, io.quorumlb.proto.v1.NodeReport message) {
         WireField.require("report.datapath", message.hasDatapath());
         List<PoolReport> pools =
                 message.getPoolsList().stream().map(ReportCodec::fromWire).toList();
@@ -122,7 +123,7 @@ public final class ReportCodec {
                         PEER_TLS.value(message.getPeerTls()).orElse(PeerTls.OFF)),
                 WireField.number("report.feature_level", message.getFeatureLevel(), 0, Integer.MAX_VALUE),
                 message.getDisk(),
-                message.getProblemsList(),
+                ConditionCodec.fromWire(reporter, message),
                 message.getDefectsList().stream().map(DefectCodec::fromWire).toList());
     }
 

@@ -30,14 +30,14 @@ function row({ node, reachable, heard, ageMillis, report, maintenance }, pools) 
     reachable: 'yes',
     announced: report.announced ? 'yes' : 'no',
     verified: `${pools.length - unverified.length - behind.length}/${pools.length}`,
-    healthy: (report.announced || Boolean(maintenance)) && unverified.length + behind.length === 0 && gaps.length === 0 && report.problems.length === 0,
+    healthy: (report.announced || Boolean(maintenance)) && unverified.length + behind.length === 0 && gaps.length === 0 && report.conditions.length === 0,
     reasons: [
       ...notes,
       ...(report.announced || maintenance ? [] : [report.notAnnouncedReason || 'it takes no traffic']),
       ...unverified.map((pool) => unverifiedReason(report.pools.find((of) => of.poolId === pool.id), pool)),
       ...behind.map((pool) => `pool ${pool.name}: ${lagging.get(pool.id)}`),
       ...gaps,
-      ...report.problems,
+      ...report.conditions.map(({ code, text }) => `${text} [${code}]`),
     ],
   };
 }

@@ -30,7 +30,7 @@ class ConnectionTableChecksTest {
 
     private List<String> found() {
         return checks.findings().stream()
-                .map(finding -> finding.code().code() + ": " + finding.problem())
+                .map(finding -> finding.code().code() + ": " + finding.text())
                 .toList();
     }
 

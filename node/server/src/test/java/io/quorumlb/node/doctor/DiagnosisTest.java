@@ -14,7 +14,7 @@ import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.ServiceHealth.State;
 import io.quorumlb.node.core.report.state.CertificateReport;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.GatewayReport;
 import io.quorumlb.node.core.report.state.NodeRecord;
@@ -54,7 +54,7 @@ class DiagnosisTest {
     private final SortedMap<NodeId, Integer> levels = new TreeMap<>();
     private final SortedMap<NodeId, PeerTls> tls = new TreeMap<>();
     private final SortedMap<NodeId, Long> clocks = new TreeMap<>();
-    private final SortedMap<NodeId, List<DoctorFinding>> local = new TreeMap<>();
+    private final SortedMap<NodeId, List<Condition>> local = new TreeMap<>();
     private final List<ServiceHealth> services = new ArrayList<>();
     private List<NodeId> voters = List.of(N1, N2, N3);
     private SortedMap<NodeId, Duration> leaderHears = heard(Duration.ZERO, Duration.ZERO);
@@ -148,7 +148,7 @@ class DiagnosisTest {
     void serviceFindingOfAllNodesIsReportedOnceForTheCluster() {
         String sentence = "web-http is down: pool web has no healthy members (0 of 4 eligible)";
         List.of(N1, N2, N3)
-                .forEach(node -> local.put(node, List.of(new DoctorFinding("", FindingCode.POOL_EMPTY, sentence))));
+                .forEach(node -> local.put(node, List.of(Condition.ofCluster(FindingCode.POOL_EMPTY, sentence))));
         assertEquals(List.of(" pool-empty: " + sentence), found());
     }
 
@@ -244,7 +244,7 @@ class DiagnosisTest {
         leaderHears = heard(Duration.ofSeconds(6), Duration.ofMillis(5001));
         String deaf = "n1 deaf-leader: the leader receives gossip from 1 of 3 voters (2 required)";
         assertEquals(List.of(deaf), found());
-        local.put(N1, List.of(new DoctorFinding("n1", FindingCode.DEAF_LEADER, "said by itself")));
+        local.put(N1, List.of(Condition.ofNode("n1", FindingCode.DEAF_LEADER, "said by itself")));
         assertEquals(List.of("n1 deaf-leader: said by itself"), found());
     }
 
@@ -260,21 +260,21 @@ class DiagnosisTest {
 
     @Test
     void blindNodeIsListedOnceAlthoughTheLeaderAlsoReportsIt() {
-        local.put(N1, List.of(new DoctorFinding("n3", FindingCode.BLIND_NODE, "n3 sees nobody")));
-        local.put(N3, List.of(new DoctorFinding("n3", FindingCode.BLIND_NODE, "I see nobody")));
+        local.put(N1, List.of(Condition.ofNode("n3", FindingCode.BLIND_NODE, "n3 sees nobody")));
+        local.put(N3, List.of(Condition.ofNode("n3", FindingCode.BLIND_NODE, "I see nobody")));
         assertEquals(List.of("n3 blind-node: n3 sees nobody"), found());
     }
 
     @Test
     void findingsAreSortedBySeverityAndNode() {
         programs.put(N3, "2");
-        local.put(N1, List.of(new DoctorFinding("n1", FindingCode.FOREIGN_FLOWS, "a")));
+        local.put(N1, List.of(Condition.ofNode("n1", FindingCode.FOREIGN_FLOWS, "a")));
         local.put(
                 N3,
                 List.of(
-                        new DoctorFinding("n3", FindingCode.FOREIGN_FLOWS, "b"),
-                        new DoctorFinding("n3", FindingCode.OFFLOAD_ON, "c"),
-                        new DoctorFinding("n3", FindingCode.OFFLOAD_ON, "d")));
+                        Condition.ofNode("n3", FindingCode.FOREIGN_FLOWS, "b"),
+                        Condition.ofNode("n3", FindingCode.OFFLOAD_ON, "c"),
+                        Condition.ofNode("n3", FindingCode.OFFLOAD_ON, "d")));
         assertEquals(
                 List.of(" mixed-versions", "n3 offload-on", "n3 offload-on", "n3 foreign-flows", "n1 foreign-flows"),
                 found().stream()

@@ -18,6 +18,8 @@ class DoctorCodesReferenceTest {
             finding with its code, the observed value and the next step. Findings about the whole cluster come first, then
             those of each node, most severe first. `-o json` and `-o yaml` contain the same. The command changes nothing.
 
+            The problems in `lbctl cluster status`, the web UI and the metric `quorumlb_condition` carry the same codes.
+
             | Exit code | Result |
             |---|---|
             | 0 | No findings. The command prints `healthy`. |

@@ -93,6 +93,7 @@ class DoctorTest {
             // Loopback leaves checksums out, which is an offload too.
             assertEquals(
                     List.of(
+                            "switch-unread",
                             "offload-on",
                             "ip-forward-on",
                             "bird-down",

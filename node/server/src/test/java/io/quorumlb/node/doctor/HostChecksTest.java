@@ -74,7 +74,8 @@ class HostChecksTest {
                 step,
                 NOW);
         return HostChecks.of("n1", surroundings).stream()
-                .map(judgement -> judgement.node() + " " + judgement.code().code() + ": " + judgement.problem())
+                .map(judgement ->
+                        judgement.subject().node() + " " + judgement.code().code() + ": " + judgement.text())
                 .toList();
     }
 

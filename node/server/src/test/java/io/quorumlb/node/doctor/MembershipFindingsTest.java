@@ -3,7 +3,7 @@ package io.quorumlb.node.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.log.RaftMembers;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class MembershipFindingsTest {
     private static final String DIFFERENCE = "n2 is a committed voter but has no vote in Raft";
 
-    private static List<DoctorFinding> after(Duration time) {
+    private static List<Condition> after(Duration time) {
         return MembershipFindings.voters(new RaftMembers(List.of(DIFFERENCE), time, new TreeSet<>()));
     }
 
@@ -22,7 +22,7 @@ class MembershipFindingsTest {
         assertEquals(List.of(), MembershipFindings.voters(RaftMembers.AS_COMMITTED));
         assertEquals(List.of(), after(Duration.ofSeconds(2)));
         assertEquals(
-                List.of(new DoctorFinding("", FindingCode.RAFT_VOTERS_DIFFER, DIFFERENCE)),
+                List.of(Condition.ofCluster(FindingCode.RAFT_VOTERS_DIFFER, DIFFERENCE)),
                 after(MembershipFindings.CHANGE_LIMIT));
     }
 }

@@ -84,7 +84,7 @@ class HttpProbeTest {
         assertFalse(result.success());
         assertTrue(
                 result.detail()
-                        .matches("200 in \\d+ ms, but 'ready' is not in the 125 bytes of the body:"
+                        .matches("200, but 'ready' is not in the 125 bytes of the body:"
                                 + " 'closed for maintenance x+\\.\\.\\.'"),
                 result.detail());
     }
@@ -130,7 +130,7 @@ class HttpProbeTest {
     /** What nginx 1.22 answers on such a port, and the alert of OpenSSL 3. */
     @ParameterizedTest
     @CsvSource({
-        "'HTTP/1.1 400 Bad Request\r\n\r\n<center>The plain HTTP request was sent to HTTPS port</center>', 400 in",
+        "'HTTP/1.1 400 Bad Request\r\n\r\n<center>The plain HTTP request was sent to HTTPS port</center>', 400:",
         "'\u0015\u0003\u0001\u0000\u0002\u0002F', the port expects"
     })
     void aPortThatSpeaksTlsIsNamed(String answer, String start) throws IOException {

@@ -119,7 +119,7 @@ class UdpProbeTest {
                     new ProbeResult(false, "no response within 200 ms", false),
                     probe(address, service.port(), "", Silence.FAILURE, HASTY_MILLIS));
             assertEquals(
-                    new ProbeResult(true, "weak: no response within 200 ms counts as up"),
+                    ProbeResult.weakSuccess("no response within 200 ms counts as up"),
                     probe(address, service.port(), "", Silence.WEAKLY_UP, HASTY_MILLIS));
         }
         try (var service = new Service(address, question -> question)) {

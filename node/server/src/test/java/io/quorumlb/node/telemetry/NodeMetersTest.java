@@ -73,6 +73,7 @@ class NodeMetersTest {
         assertLine(text, "quorumlb_peer_age_seconds{peer=\"n2\"} 0.25");
         assertLine(text, "quorumlb_announced 1.0");
         assertLine(text, "quorumlb_problems 1.0");
+        assertLine(text, "quorumlb_condition{code=\"pool-not-forwarded\",node=\"n1\",object=\"pool/web\"} 1.0");
         assertLine(text, "quorumlb_switch_connected 1.0");
         assertLine(text, "quorumlb_switch_read_back_age_seconds 1.5");
         assertLine(text, "quorumlb_foreign_flows 2.0");
@@ -126,6 +127,7 @@ class NodeMetersTest {
 
         assertFalse(text.contains("pool=\"1\""), text);
         assertFalse(text.contains("peer=\"n2\""), text);
+        assertFalse(text.contains("quorumlb_condition{"), text);
         assertLine(text, "quorumlb_role{role=\"searching\"} 1.0");
     }
 

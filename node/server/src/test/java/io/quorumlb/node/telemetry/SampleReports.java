@@ -12,6 +12,8 @@ import io.quorumlb.node.core.install.state.RatedCount;
 import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.node.core.report.state.BgpSession;
 import io.quorumlb.node.core.report.state.CertificateReport;
+import io.quorumlb.node.core.report.state.Condition;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.GatewayReport;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.NodeReport;
@@ -83,7 +85,8 @@ final class SampleReports {
                 new CertificateReport(Optional.of(Instant.EPOCH), Optional.of(Instant.EPOCH), PeerTls.OFF),
                 1,
                 "",
-                List.of("clock steps"),
+                List.of(Condition.ofNode("n1", FindingCode.POOL_NOT_FORWARDED, "no gateway")
+                        .about(Condition.Kind.POOL, "web")),
                 List.of());
     }
 

@@ -21,7 +21,9 @@ import io.quorumlb.node.core.gossip.state.UnknownBytes;
 import io.quorumlb.node.core.report.state.BgpSession;
 import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.core.report.state.CommittedDigest;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.Defect;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.GatewayReport;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.NodeReport;
@@ -242,7 +244,10 @@ public final class GossipMessages {
                         List.of(PeerTls.values()).get(random.nextInt(PeerTls.values().length))),
                 random.nextInt(3),
                 text(random),
-                List.of(text(random), text(random)),
+                List.of(
+                        Condition.ofNode("n2", FindingCode.DISK_SLOW, text(random)),
+                        Condition.ofCluster(FindingCode.POOL_EMPTY, text(random))
+                                .about(Condition.Kind.POOL, "web")),
                 List.of(new Defect(
                         Defect.Scope.POOL,
                         3,

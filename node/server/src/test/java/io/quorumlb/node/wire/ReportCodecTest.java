@@ -5,22 +5,65 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.raft.state.LogHealth;
+import io.quorumlb.node.core.report.state.Condition;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.proto.v1.PeerAge;
 import io.quorumlb.proto.v1.PoolReport;
 import io.quorumlb.proto.v1.RaftRole;
 import io.quorumlb.testing.SeededTest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class ReportCodecTest {
+    private static final NodeId N2 = new NodeId("n2");
+
     @SeededTest(200)
     void everyReportRoundTrips(long seed) throws InvalidProtocolBufferException {
         NodeReport original = GossipMessages.report(new Random(seed));
         byte[] bytes = ReportCodec.toWire(original).toByteArray();
-        assertEquals(original, ReportCodec.fromWire(io.quorumlb.proto.v1.NodeReport.parseFrom(bytes)));
+        assertEquals(original, ReportCodec.fromWire(N2, io.quorumlb.proto.v1.NodeReport.parseFrom(bytes)));
+    }
+
+    @Test
+    void conditionTextsAreAlsoSentAsProblems() {
+        NodeReport report = GossipMessages.report(new Random(1));
+        assertEquals(
+                report.conditions().stream().map(Condition::text).toList(),
+                ReportCodec.toWire(report).getProblemsList());
+    }
+
+    @Test
+    void problemsOfThePreviousReleaseGetCodes() {
+        String slow = "the disk of this node's log is slow: it has taken more than a second to store an entry";
+        var old = ReportCodec.toWire(GossipMessages.report(new Random(1))).toBuilder()
+                .clearConditions()
+                .clearProblems()
+                .addAllProblems(List.of(slow, "has stopped: disk full", "something else"));
+        assertEquals(
+                List.of(
+                        Condition.ofNode("n2", FindingCode.DISK_SLOW, slow),
+                        Condition.ofNode("n2", FindingCode.LOG_FAILED, "has stopped: disk full"),
+                        Condition.ofNode("n2", FindingCode.UNCLASSIFIED, "something else")),
+                ReportCodec.fromWire(N2, old.build()).conditions());
+        assertEquals(slow, LogHealth.SLOW_DISK, "a leader of the previous release compares this text");
+    }
+
+    @Test
+    void codeDecidesWhateverTheTextSays() {
+        var message = ReportCodec.toWire(GossipMessages.report(new Random(1))).toBuilder();
+        message.getConditionsBuilder(0).setCode("disk-slow").setText("reworded");
+        message.getConditionsBuilder(1).setCode("code-of-a-later-release").setText("has stopped: not really");
+        assertEquals(
+                List.of(FindingCode.DISK_SLOW, FindingCode.UNCLASSIFIED),
+                ReportCodec.fromWire(N2, message.build()).conditions().stream()
+                        .map(Condition::code)
+                        .toList());
     }
 
     @Test
@@ -59,7 +102,7 @@ class ReportCodecTest {
         damage.accept(message);
         var wrong = message.build();
         String complaint =
-                String.valueOf(assertThrows(IllegalArgumentException.class, () -> ReportCodec.fromWire(wrong))
+                String.valueOf(assertThrows(IllegalArgumentException.class, () -> ReportCodec.fromWire(N2, wrong))
                         .getMessage());
         assertTrue(complaint.startsWith(field), complaint);
     }

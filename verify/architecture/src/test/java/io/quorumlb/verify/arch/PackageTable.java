@@ -208,12 +208,14 @@ final class PackageTable {
         pure("node.core", with(new String[] {"node.core"}, OUTSIDE_CORE));
 
         shell("text");
+        shell("legacy");
         shell("backup");
         shell("ca", "net", "text").with("org.bouncycastle");
         shell("disk");
         shell("consensus.log", "consensus.machine", "consensus.model", "consensus.pool");
         shell(
                         "consensus.wire",
+                        "legacy",
                         "consensus.webhook",
                         "consensus.ownership",
                         "consensus.field",
@@ -273,6 +275,7 @@ final class PackageTable {
         shell("node.state", "node.core", "consensus.machine");
         shell(
                         "node.wire",
+                        "legacy",
                         "node.core",
                         "consensus.ownership",
                         "consensus.log",
@@ -433,7 +436,7 @@ final class PackageTable {
                 .with(JACKSON, "org.snakeyaml.engine");
         wiring("node.runtime");
         wiring("node.cli").with("picocli", "com.google.rpc");
-        shell("client", "proto.v1", "text").with(GRPC, PROTOBUF, "com.google.rpc");
+        shell("client", "legacy", "proto.v1", "text").with(GRPC, PROTOBUF, "com.google.rpc");
         shell("client.manifest", "proto.v1", "text").with(PROTOBUF, "org.snakeyaml.engine");
         pure("kube.model", "net");
         pure("kube.reconcile", "kube.model", "net", "proto.v1").with(PROTOBUF);

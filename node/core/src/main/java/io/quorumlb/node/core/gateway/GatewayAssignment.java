@@ -86,7 +86,7 @@ public final class GatewayAssignment {
         SortedMap<NodeId, GatewayCandidate> fitness = new TreeMap<>();
         List<String> reasons = new ArrayList<>();
         for (NodeId node : step.settings.nodes()) {
-            Optional<String> lost = NodeRatings.failureReason(step, node);
+            Optional<String> lost = NodeRatings.failure(step, node).map(NodeFailure::text);
             lost.ifPresent(why -> reasons.add(node + " " + why));
             fitness.put(node, lost.isPresent() ? GatewayCandidate.LOST : NodeRatings.candidacy(step, node));
         }

@@ -154,33 +154,35 @@ public final class NodeRatings {
     }
 
     /** Returns the reason why the node must own neither gateways nor VIPs; empty if it may. */
-    public static Optional<String> failureReason(StepContext step, NodeId node) {
+    public static Optional<NodeFailure> failure(StepContext step, NodeId node) {
         if (!step.log.cluster().inService(node)) {
-            return Optional.of("is out of service");
+            return Optional.of(NodeFailure.of("is out of service"));
         }
         if (!step.log.cluster().nodes().isForwarding(node)) {
-            return Optional.of("is in maintenance");
+            return Optional.of(NodeFailure.of("is in maintenance"));
         }
         if (hasLostSwitch(step, node)) {
-            return Optional.of("cannot reach its switch");
+            return Optional.of(NodeFailure.of("cannot reach its switch"));
         }
         if (isFillingForLong(step, node)) {
-            return Optional.of("is filling its connection table");
+            return Optional.of(NodeFailure.of("is filling its connection table"));
         }
-        return PeerPathProbe.silent(step, node) ? silenceReason(step, node) : Optional.empty();
+        return PeerPathProbe.silent(step, node) ? silenceFailure(step, node) : Optional.empty();
     }
 
-    private static Optional<String> silenceReason(StepContext step, NodeId node) {
+    private static Optional<NodeFailure> silenceFailure(StepContext step, NodeId node) {
         Duration silence = PeerPathProbe.silence(step, node);
         if (report(step, node).isEmpty()) {
-            return silence.compareTo(STARTUP_GRACE) > 0 ? Optional.of("has never reported") : Optional.empty();
+            return silence.compareTo(STARTUP_GRACE) > 0
+                    ? Optional.of(NodeFailure.of("has never reported"))
+                    : Optional.empty();
         }
         String silent = "silent for %d ms".formatted(silence.toMillis());
         if (silence.compareTo(CONTROLLER_DOWN_LIMIT) > 0) {
-            return Optional.of(silent + " and its controller has not restarted");
+            return Optional.of(new NodeFailure(silent + " and its controller has not restarted", true));
         }
         return PeerPathProbe.finding(step, node) == PeerPathState.Result.DEAD
-                ? Optional.of(silent + " and its datapath does not respond")
+                ? Optional.of(new NodeFailure(silent + " and its datapath does not respond", true))
                 : Optional.empty();
     }
 

@@ -1,7 +1,6 @@
 package io.quorumlb.node.core.health;
 
 import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.state.NeighbourKey;
@@ -17,7 +16,7 @@ final class NeighbourCheck {
 
     /** Returns a result from the node's neighbour table; empty while the first resolution is running. */
     static Optional<ProbeResult> result(StepContext step, Member member) {
-        var passed = new ProbeResult(true, Observation.WEAK + "not probed");
+        var passed = ProbeResult.weakSuccess("not probed");
         Optional<NeighbourKey> key = NeighbourResolution.key(step, member);
         if (key.isEmpty()) {
             // The member is this host.

@@ -9,8 +9,8 @@ import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.node.core.forwarding.DigestAgreement;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
-import io.quorumlb.node.core.raft.state.LogHealth;
 import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
@@ -107,7 +107,8 @@ public final class LeaderStepDown {
         return otherVoters(state, now)
                 .filter(node -> ClusterViews.view(state, node, now)
                         .freshReport()
-                        .filter(report -> !report.problems().contains(LogHealth.SLOW_DISK))
+                        .filter(report ->
+                                report.condition(FindingCode.DISK_SLOW).isEmpty())
                         .isPresent())
                 .findFirst();
     }

@@ -10,9 +10,9 @@ import io.quorumlb.node.core.forwarding.ProbeObstacles;
 import io.quorumlb.node.core.install.state.RepairState;
 import io.quorumlb.node.core.leader.LeaderStepDown;
 import io.quorumlb.node.core.report.DiscoveryProblems;
-import io.quorumlb.node.core.report.NodeProblems;
+import io.quorumlb.node.core.report.NodeConditions;
 import io.quorumlb.node.core.report.UnobservedMembers;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.RepairCounts;
 import io.quorumlb.node.core.state.NodeState;
@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Derives doctor findings from a node's state: its {@link NodeProblems}, and the conditions that are left out of its
+ * Derives doctor findings from a node's state: its {@link NodeConditions}, and the conditions that are left out of its
  * report because they depend on time or are only advice.
  */
 public final class StateFindings {
@@ -48,15 +48,17 @@ public final class StateFindings {
     private static final String DISABLE_IN_BAND = "disable-in-band";
 
     private final NodeState state;
-    private final List<DoctorFinding> found;
+    private final List<Condition> found;
 
     private StateFindings(NodeState state) {
         this.state = state;
-        this.found = new ArrayList<>(NodeProblems.of(state).findings());
+        this.found = new ArrayList<>(NodeConditions.of(state));
+        // An election is no finding. The doctor has its own, slower check for a missing leader.
+        found.removeIf(condition -> condition.code() == FindingCode.NO_LEADER);
     }
 
     /** Returns the findings at the given time. */
-    public static List<DoctorFinding> of(NodeState state, MonotonicTime now) {
+    public static List<Condition> of(NodeState state, MonotonicTime now) {
         var findings = new StateFindings(state);
         findings.checkRepairs(now);
         findings.checkSourcePorts(now);
@@ -66,8 +68,7 @@ public final class StateFindings {
         findings.checkSlotFunction(now);
         state.datapath().setup().database().ifPresent(findings::checkDatabase);
         findings.checkBgpSessions();
-        DiscoveryProblems.all(state.cluster())
-                .forEach(message -> findings.found.add(new DoctorFinding("", FindingCode.DNS_PROBLEM, message)));
+        findings.found.addAll(DiscoveryProblems.all(state.cluster()));
         findings.found.addAll(WebhookFindings.of(state, now));
         LeaderStepDown.gossipQuorumLoss(state, now)
                 .ifPresent(loss -> findings.add(FindingCode.DEAF_LEADER, "the leader " + loss));
@@ -75,7 +76,7 @@ public final class StateFindings {
                 .forEach(message -> findings.add(FindingCode.SEGMENT_UNATTACHED, message));
         new UnobservedMembers(state, now)
                 .describeAll()
-                .forEach(message -> findings.found.add(new DoctorFinding("", FindingCode.MEMBERS_UNOBSERVED, message)));
+                .forEach(message -> findings.found.add(Condition.ofCluster(FindingCode.MEMBERS_UNOBSERVED, message)));
         findings.found.addAll(WeightFindings.of(state.cluster()));
         return List.copyOf(findings.found);
     }
@@ -186,9 +187,11 @@ public final class StateFindings {
 
     private void checkSourceFilters() {
         Model model = state.cluster().model();
-        model.listeners().values().stream()
-                .flatMap(listener -> model.closedByFilter(listener).stream())
-                .forEach(message -> found.add(new DoctorFinding("", FindingCode.LISTENER_CLOSED, message)));
+        model.listeners()
+                .values()
+                .forEach(listener -> model.closedByFilter(listener)
+                        .ifPresent(message -> found.add(Condition.ofCluster(FindingCode.LISTENER_CLOSED, message)
+                                .about(Condition.Kind.LISTENER, listener.name()))));
     }
 
     private void checkRefusedClients(MonotonicTime now) {
@@ -252,6 +255,6 @@ public final class StateFindings {
     }
 
     private void add(FindingCode code, String message) {
-        found.add(new DoctorFinding(state.settings().self().value(), code, message));
+        found.add(Condition.ofNode(state.settings().self().value(), code, message));
     }
 }

@@ -5,7 +5,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.maglev.TableMember;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import java.util.List;
 import java.util.Optional;
@@ -18,12 +18,15 @@ final class WeightFindings {
 
     private WeightFindings() {}
 
-    static List<DoctorFinding> of(ClusterState cluster) {
+    static List<Condition> of(ClusterState cluster) {
         return cluster.model().pools().values().stream()
                 .filter(pool -> pool.monitor().readsWeight())
-                .flatMap(pool ->
-                        cluster.generation(pool.id()).flatMap(generation -> describe(pool, generation)).stream())
-                .map(message -> new DoctorFinding("", FindingCode.REPORTED_WEIGHTS, message))
+                .flatMap(pool -> cluster
+                        .generation(pool.id())
+                        .flatMap(generation -> describe(pool, generation))
+                        .map(text -> Condition.ofCluster(FindingCode.REPORTED_WEIGHTS, text)
+                                .about(Condition.Kind.POOL, pool.name()))
+                        .stream())
                 .toList();
     }
 

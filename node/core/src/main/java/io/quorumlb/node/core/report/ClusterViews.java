@@ -7,6 +7,8 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.VipWithdrawal;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
+import io.quorumlb.node.core.report.state.Condition;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.NodeRecord;
 import io.quorumlb.node.core.report.state.NodeReport;
@@ -148,7 +150,8 @@ public final class ClusterViews {
     public static Optional<String> exitReason(NodeView node) {
         return node.record()
                 .filter(_ -> !node.reachable())
-                .flatMap(record -> record.report().stopped());
+                .flatMap(record -> record.report().condition(FindingCode.LOG_FAILED))
+                .map(Condition::text);
     }
 
     private static Optional<String> convergenceGap(NodeState state, NodeView node, Pool pool) {

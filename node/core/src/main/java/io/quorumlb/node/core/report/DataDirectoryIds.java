@@ -2,6 +2,8 @@ package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.report.state.Condition;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -29,15 +31,18 @@ public final class DataDirectoryIds {
         return committed != null && committed.isAwaited() && !committed.accepts(disk) ? "" : disk;
     }
 
-    /** Returns one message, with the next step, for each node that returned without its Raft log. */
-    static List<String> lost(NodeState state) {
+    /** Returns one condition, with the next step, for each node that returned without its Raft log. */
+    static List<Condition> lost(NodeState state) {
         return state.cluster().nodes().members().values().stream()
                 .filter(node -> {
                     String disk = of(state, node.id(), state.steppedAt());
                     return !disk.isEmpty() && !node.disk().isEmpty() && !disk.equals(node.disk());
                 })
-                .map(node -> "node %s has lost its Raft log and must not vote; run 'lbctl node replace %s'"
-                        .formatted(node.id(), node.id()))
+                .map(node -> Condition.ofNode(
+                        node.id().value(),
+                        FindingCode.RAFT_LOG_LOST,
+                        "node %s has lost its Raft log and must not vote; run 'lbctl node replace %s'"
+                                .formatted(node.id(), node.id())))
                 .toList();
     }
 }

@@ -3,6 +3,8 @@ package io.quorumlb.node.core.report;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.DnsSource;
 import io.quorumlb.consensus.model.FollowedPool;
+import io.quorumlb.node.core.report.state.Condition;
+import io.quorumlb.node.core.report.state.FindingCode;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,10 +12,14 @@ import java.util.Optional;
 public final class DiscoveryProblems {
     private DiscoveryProblems() {}
 
-    /** Returns one message for each pool whose members differ from its DNS name. */
-    public static List<String> all(ClusterState cluster) {
+    /** Returns one condition for each pool whose members differ from its DNS name. */
+    public static List<Condition> all(ClusterState cluster) {
         return cluster.discoveryProblems().keySet().stream()
-                .flatMap(id -> of(cluster, id).stream())
+                .flatMap(id -> cluster.model().pools().find(id).stream())
+                .flatMap(pool -> of(cluster, pool.id())
+                        .map(text -> Condition.ofCluster(FindingCode.DNS_PROBLEM, text)
+                                .about(Condition.Kind.POOL, pool.name()))
+                        .stream())
                 .toList();
     }
 

@@ -51,7 +51,7 @@ public final class ReportBuilder {
                         state.certificates().known(),
                         state.settings().featureLevel(),
                         state.settings().disk(),
-                        NodeProblems.of(state).messages(),
+                        NodeConditions.of(state),
                         state.defectsInEffect())
                 .withPoolsById(PoolReports.of(state, now));
     }

@@ -3,6 +3,8 @@ package io.quorumlb.node.core.report;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.report.state.Condition;
+import io.quorumlb.node.core.report.state.FindingCode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -12,7 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Finds listeners whose pool has no eligible members. Every node produces the same messages. */
+/** Finds listeners whose pool has no eligible members. Every node produces the same conditions. */
 public final class UnservedListeners {
     /** Keeps the gossiped report small, however many pools are down. */
     private static final int SHOWN_MAX = 8;
@@ -20,10 +22,10 @@ public final class UnservedListeners {
     private UnservedListeners() {}
 
     /**
-     * Returns one message for each empty pool that has listeners. Skips the listeners of disabled load balancers and
+     * Returns one condition for each empty pool that has listeners. Skips the listeners of disabled load balancers and
      * pools that never had a member.
      */
-    public static List<String> of(ClusterState cluster) {
+    public static List<Condition> of(ClusterState cluster) {
         List<PoolMembers> empty = candidates(cluster).stream()
                 .filter(id -> !cluster.model().listenersOf(id).isEmpty())
                 .flatMap(id -> cluster.model().pools().find(id).stream())
@@ -34,20 +36,22 @@ public final class UnservedListeners {
             return List.of();
         }
         SortedMap<Integer, List<String>> listeners = listenersByPool(cluster);
-        List<String> messages = new ArrayList<>();
+        List<Condition> conditions = new ArrayList<>();
         int more = 0;
         for (PoolMembers members : empty) {
             List<String> names = listeners.get(members.pool().id());
-            if (names != null && messages.size() < SHOWN_MAX) {
-                messages.add(describe(members, names));
+            if (names != null && conditions.size() < SHOWN_MAX) {
+                conditions.add(Condition.ofCluster(FindingCode.POOL_EMPTY, describe(members, names))
+                        .about(Condition.Kind.POOL, members.pool().name()));
             } else if (names != null) {
                 more++;
             }
         }
         if (more > 0) {
-            messages.add("%d more pools with listeners have no healthy members".formatted(more));
+            conditions.add(Condition.ofCluster(
+                    FindingCode.POOL_EMPTY, "%d more pools with listeners have no healthy members".formatted(more)));
         }
-        return Collections.unmodifiableList(messages);
+        return Collections.unmodifiableList(conditions);
     }
 
     /** Returns the pools that a generation has emptied, and those without a generation. */

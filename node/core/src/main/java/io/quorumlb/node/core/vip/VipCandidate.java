@@ -3,6 +3,7 @@ package io.quorumlb.node.core.vip;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.gateway.NodeFailure;
 import io.quorumlb.node.core.gateway.NodeRatings;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.EntryKey;
@@ -23,10 +24,10 @@ import java.util.TreeMap;
  * @param heard true if its controller is running and its report is recent
  * @param report its last report, without the pools; empty if it has never reported
  */
-record VipCandidate(Optional<String> failure, boolean gone, boolean heard, Optional<NodeReport> report) {
+record VipCandidate(Optional<NodeFailure> failure, boolean gone, boolean heard, Optional<NodeReport> report) {
     /** A node that still appears in the ownership but not in the membership. */
     static final VipCandidate REMOVED =
-            new VipCandidate(Optional.of("is not in the cluster"), true, false, Optional.empty());
+            new VipCandidate(Optional.of(NodeFailure.of("is not in the cluster")), true, false, Optional.empty());
 
     /** Rates every node of the cluster. */
     static SortedMap<NodeId, VipCandidate> all(StepContext step) {
@@ -35,7 +36,7 @@ record VipCandidate(Optional<String> failure, boolean gone, boolean heard, Optio
             candidates.put(
                     node,
                     new VipCandidate(
-                            NodeRatings.failureReason(step, node),
+                            NodeRatings.failure(step, node),
                             NodeRatings.isGone(step, node),
                             NodeRatings.isHeard(step, node),
                             publishedReport(step, node)));

@@ -159,7 +159,7 @@ public final class VipFailover {
         NodeId node = owner.node();
         VipCandidate candidate = candidate(node);
         if (candidate.failure().isPresent()) {
-            return candidate.failure().map(failure -> node + " " + failure);
+            return candidate.failure().map(failure -> node + " " + failure.text());
         }
         if (!plan.hasGateway(node, vip)) {
             return Optional.of(node + " has no gateway address in the segment");

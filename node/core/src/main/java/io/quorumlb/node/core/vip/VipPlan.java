@@ -57,7 +57,7 @@ public final class VipPlan {
     public Optional<String> obstacle(NodeId node, IpAddress vip) {
         VipCandidate candidate = candidates.getOrDefault(node, VipCandidate.REMOVED);
         if (candidate.failure().isPresent()) {
-            return candidate.failure().map(reason -> reason.startsWith("silent") ? "is unreachable" : reason);
+            return candidate.failure().map(failure -> failure.silent() ? "is unreachable" : failure.text());
         }
         if (!candidate.heard() || candidate.report().isEmpty()) {
             return Optional.of("is unreachable");

@@ -2,7 +2,7 @@ package io.quorumlb.node.core.webhook;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.webhook.DeliveryCounters;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -18,32 +18,32 @@ public final class WebhookFindings {
     private WebhookFindings() {}
 
     /** Returns the findings at the given time. */
-    public static List<DoctorFinding> of(NodeState state, MonotonicTime now) {
+    public static List<Condition> of(NodeState state, MonotonicTime now) {
         if (!(state.leadership() instanceof Leadership.Leading)) {
             return List.of();
         }
-        List<DoctorFinding> found = new ArrayList<>();
+        List<Condition> found = new ArrayList<>();
         state.cluster().webhooks().queues().forEach((name, queue) -> {
             DeliveryCounters counters = queue.counters();
             if (!counters.error().isEmpty()) {
-                found.add(new DoctorFinding(
-                        "",
-                        FindingCode.WEBHOOK_FAILING,
-                        "webhook %s to %s is %s: %s; queued events: %d"
-                                .formatted(
-                                        name,
-                                        queue.webhook().url(),
-                                        queue.webhook().paused() ? "paused" : "failing",
-                                        counters.error(),
-                                        queue.size())));
+                found.add(Condition.ofCluster(
+                                FindingCode.WEBHOOK_FAILING,
+                                "webhook %s to %s is %s: %s; queued events: %d"
+                                        .formatted(
+                                                name,
+                                                queue.webhook().url(),
+                                                queue.webhook().paused() ? "paused" : "failing",
+                                                counters.error(),
+                                                queue.size()))
+                        .about(Condition.Kind.WEBHOOK, name));
             }
             long millis = Math.max(state.replicatedTime(now), counters.deliveredMillis());
             if (counters.lost() > 0 && millis - counters.lostMillis() < RECENT_LOSS.toMillis()) {
-                found.add(new DoctorFinding(
-                        "",
-                        FindingCode.WEBHOOK_LOSS,
-                        "webhook %s last dropped events at %s; lost in total: %d"
-                                .formatted(name, Instant.ofEpochMilli(counters.lostMillis()), counters.lost())));
+                found.add(Condition.ofCluster(
+                                FindingCode.WEBHOOK_LOSS,
+                                "webhook %s last dropped events at %s; lost in total: %d"
+                                        .formatted(name, Instant.ofEpochMilli(counters.lostMillis()), counters.lost()))
+                        .about(Condition.Kind.WEBHOOK, name));
             }
         });
         return found;

@@ -123,7 +123,7 @@ public record MemberProbe(
                 .slow(slow && end.result().success())
                 .lastResult(Optional.of(end.at()))
                 .reportedWeight(end.result().success() ? end.result().reportedWeight() : reportedWeight)
-                .detail(end.result().detailWithoutLatency())
+                .detail(end.result().text())
                 .history(history.with(end, !after.health().equals(riseFall.health())))
                 .build();
     }

@@ -1,35 +1,57 @@
 package io.quorumlb.node.core.health.state;
 
-import io.quorumlb.consensus.pool.Observation;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /**
  * The result of one probe.
  *
  * @param success true if the member responded in time as its monitor requires
- * @param detail a human-readable result, for example {@code 200 in 2 ms}
+ * @param text a description for people that is equal for equal responses, for example {@code 200}
+ * @param latencyMillis the response time; empty if it is not worth reporting
  * @param hostResponded false for a failure without any packet from the member's host; a refusal is such a packet
+ * @param weak true if the probe succeeded only because the monitor counts silence as success
  * @param reportedWeight the weight that the member reported, 0..1000
  */
-public record ProbeResult(boolean success, String detail, boolean hostResponded, OptionalInt reportedWeight) {
-    /** Creates a result without a reported weight. */
-    public ProbeResult(boolean success, String detail, boolean hostResponded) {
-        this(success, detail, hostResponded, OptionalInt.empty());
+public record ProbeResult(
+        boolean success,
+        String text,
+        OptionalLong latencyMillis,
+        boolean hostResponded,
+        boolean weak,
+        OptionalInt reportedWeight) {
+    /** Creates a result without a latency or a reported weight. */
+    public ProbeResult(boolean success, String text, boolean hostResponded) {
+        this(success, text, OptionalLong.empty(), hostResponded, false, OptionalInt.empty());
     }
 
     /** Creates a result that is not a silent failure. */
-    public ProbeResult(boolean success, String detail) {
-        this(success, detail, true);
+    public ProbeResult(boolean success, String text) {
+        this(success, text, true);
     }
 
-    /** Returns the detail without the latency, which differs for every probe. */
-    String detailWithoutLatency() {
-        int time = detail.lastIndexOf(" in ");
-        return time > 0 && detail.endsWith(" ms") ? detail.substring(0, time) : detail;
+    /** Returns a success that rests only on the absence of a response. */
+    public static ProbeResult weakSuccess(String text) {
+        return new ProbeResult(true, "weak: " + text, OptionalLong.empty(), true, true, OptionalInt.empty());
     }
 
-    /** Returns true if the probe succeeded only because the monitor counts silence as success. */
-    public boolean weak() {
-        return detail.startsWith(Observation.WEAK);
+    /** Returns this result with a response time. */
+    public ProbeResult withLatency(long millis) {
+        return new ProbeResult(success, text, OptionalLong.of(millis), hostResponded, weak, reportedWeight);
+    }
+
+    /** Returns this result with the weight that the member reported. */
+    public ProbeResult withReportedWeight(OptionalInt weight) {
+        return new ProbeResult(success, text, latencyMillis, hostResponded, weak, weight);
+    }
+
+    /** Returns this result with another description. */
+    public ProbeResult withText(String other) {
+        return new ProbeResult(success, other, latencyMillis, hostResponded, weak, reportedWeight);
+    }
+
+    /** Returns the text with the latency, for example {@code 200 in 2 ms}. */
+    public String detail() {
+        return latencyMillis.isPresent() ? "%s in %d ms".formatted(text, latencyMillis.getAsLong()) : text;
     }
 }

@@ -1,11 +1,12 @@
 package io.quorumlb.node.core.report.state;
 
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerTls;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The expiry of a node's certificates and its peer TLS mode.
@@ -32,21 +33,27 @@ public record CertificateReport(Optional<Instant> clients, Optional<Instant> pee
     }
 
     /**
-     * Returns one message for each certificate that has expired or expires soon.
+     * Returns one condition for each certificate that has expired or expires soon.
      *
      * @param now the wall clock time
      */
-    public List<String> problems(Instant now) {
-        List<String> problems = new ArrayList<>();
-        clients.ifPresent(expiry -> check("API", expiry, now, problems));
-        peers.ifPresent(expiry -> check("peer", expiry, now, problems));
-        return problems;
+    public List<Condition> conditions(NodeId node, Instant now) {
+        return Stream.of(
+                        clients.flatMap(expiry -> check(node, "API", expiry, now)),
+                        peers.flatMap(expiry -> check(node, "peer", expiry, now)))
+                .flatMap(Optional::stream)
+                .toList();
     }
 
-    private static void check(String kind, Instant expiry, Instant now, List<String> problems) {
-        if (expiry.isBefore(now.plus(EXPIRY_WARNING))) {
-            problems.add("the %s certificate %s at %s; replace the certificate and key files"
-                    .formatted(kind, expiry.isAfter(now) ? "expires" : "expired", expiry));
+    private static Optional<Condition> check(NodeId node, String kind, Instant expiry, Instant now) {
+        if (!expiry.isBefore(now.plus(EXPIRY_WARNING))) {
+            return Optional.empty();
         }
+        boolean valid = expiry.isAfter(now);
+        return Optional.of(Condition.ofNode(
+                node.value(),
+                valid ? FindingCode.CERTIFICATE_ENDS : FindingCode.CERTIFICATE_ENDED,
+                "the %s certificate %s at %s; replace the certificate and key files"
+                        .formatted(kind, valid ? "expires" : "expired", expiry)));
     }
 }

@@ -1,7 +1,10 @@
 package io.quorumlb.node.core.report.state;
 
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /**
- * Every kind of problem that {@code lbctl doctor} reports. {@code docs/reference/doctor-codes.md} is generated from
+ * The code of every {@link Condition} that the status or {@code lbctl doctor} reports. {@code docs/reference/doctor-codes.md} is generated from
  * this list. The codes are released names.
  */
 public enum FindingCode {
@@ -210,7 +213,8 @@ public enum FindingCode {
     NO_LEADER(
             "no-leader",
             Severity.ERROR,
-            "A node has had no Raft leader for more than 3 s, although another node is the leader.",
+            "A node has no Raft leader. The status shows this at once. The doctor waits 3 s for an election, and reports"
+                    + " `no-quorum` instead if no node is the leader.",
             "Check connectivity on the Raft port between this node and the leader. Meanwhile the node"
                     + " forwards with the last tables it received."),
     ANNOUNCER(
@@ -236,6 +240,16 @@ public enum FindingCode {
                     + " to its peers.",
             "Fix the error in the message on that node. Its switch keeps forwarding, and the other nodes"
                     + " continue without it."),
+    RAFT_LOG_LOST(
+            "raft-log-lost",
+            Severity.ERROR,
+            "A node has returned with another data directory than the one it joined with, so it has lost its Raft log and its votes.",
+            "Run 'lbctl node replace NODE'. If the node only started with the wrong directory, correct that and restart it."),
+    FAMILY_UNFORWARDED(
+            "family-unforwarded",
+            Severity.ERROR,
+            "The node lacks a next hop or a local address in the address family of a VIP, so it does not announce the VIP.",
+            "Add the next hop or the address in the message to node.yaml, run 'lbnode setup' and restart the controller."),
     CERTIFICATE_ENDED(
             "certificate-ended",
             Severity.ERROR,
@@ -314,6 +328,21 @@ public enum FindingCode {
             "A BGP session in BIRD's configuration is not Established.",
             "Run 'birdc show protocols all' on the node and check the router's side of the session. If"
                     + " the session is unused, remove it from BIRD's configuration."),
+    SWITCH_UNREAD(
+            "switch-unread",
+            Severity.WARNING,
+            "The controller has just started and has not finished its first read of the switch's flows.",
+            "Wait a few seconds. If the read fails, the finding changes to switch-unreachable."),
+    SEGMENT_UNCONFIGURED(
+            "segment-unconfigured",
+            Severity.WARNING,
+            "A segment of the cluster is missing from the node's `node.yaml`, so the node cannot reach members in it.",
+            "Add the segment to node.yaml, run 'lbnode setup' and restart the controller. Or delete the segment if it is unused."),
+    LEAVE_PENDING(
+            "leave-pending",
+            Severity.WARNING,
+            "The node has asked to leave service and is still in service. The leader refuses if too few nodes would remain.",
+            "Fix the cause in the message. Meanwhile the node keeps receiving traffic."),
     DISK_SLOW(
             "disk-slow",
             Severity.WARNING,
@@ -502,6 +531,11 @@ public enum FindingCode {
             "The nodes' switches hash the same packets to different slots.",
             "Install the same Open vSwitch version on all nodes. Until then a connection that moves to"
                     + " another node can reach a different member."),
+    UNCLASSIFIED(
+            "unclassified",
+            Severity.WARNING,
+            "In the status only: a node of another release reports a problem for which the responding node knows no code.",
+            "Run 'lbctl doctor', which shows the reporting node's own code, and finish the rolling upgrade."),
     NOT_EXAMINED(
             "not-examined",
             Severity.WARNING,
@@ -525,6 +559,11 @@ public enum FindingCode {
     public enum Severity {
         ERROR,
         WARNING
+    }
+
+    /** Returns the constant with this code; empty for a code of another release. */
+    public static Optional<FindingCode> find(String code) {
+        return Stream.of(values()).filter(known -> known.code.equals(code)).findFirst();
     }
 
     /** Returns the name that scripts match: lower case with dashes. */

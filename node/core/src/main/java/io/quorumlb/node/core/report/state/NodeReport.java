@@ -30,7 +30,7 @@ import java.util.TreeMap;
  * @param certificates its certificates' expiry and its peer TLS mode
  * @param featureLevel the highest level that it supports; 0 for versions that do not report it
  * @param disk the ID of its data directory; empty for versions that do not report it
- * @param problems one message for each problem that needs an operator's attention
+ * @param conditions the problems that need an operator's attention
  * @param defects the exceptions that it has contained
  */
 @RecordBuilder
@@ -50,15 +50,13 @@ public record NodeReport(
         CertificateReport certificates,
         int featureLevel,
         String disk,
-        List<String> problems,
+        List<Condition> conditions,
         List<Defect> defects)
         implements NodeReportBuilder.With {
-    private static final String STOPPED = "has stopped: ";
-
     public NodeReport {
         pools = pools instanceof PoolReportList ? pools : List.copyOf(pools);
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
-        problems = List.copyOf(problems);
+        conditions = List.copyOf(conditions);
         defects = List.copyOf(defects);
     }
 
@@ -69,14 +67,14 @@ public record NodeReport(
                         && defects.stream().anyMatch(defect -> defect.concerns(Defect.Scope.POOL, pool.poolId())));
     }
 
-    /** Returns the problem text of a node that is about to exit. Peers of all releases match its prefix. */
-    public static String stopped(String reason) {
-        return STOPPED + reason;
+    /** Returns the first condition with this code. */
+    public Optional<Condition> condition(FindingCode code) {
+        return conditions.stream().filter(condition -> condition.code() == code).findFirst();
     }
 
-    /** Returns the node's exit reason, if it could still report one. */
-    public Optional<String> stopped() {
-        return problems.stream().filter(problem -> problem.startsWith(STOPPED)).findFirst();
+    /** Returns the text of each condition. */
+    public List<String> problems() {
+        return conditions.stream().map(Condition::text).toList();
     }
 
     /** Returns true if the node exports the VIP, which must be one that the committed configuration announces. */

@@ -2,7 +2,6 @@ package io.quorumlb.node.core.health.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.node.core.ClusterFixture;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
@@ -27,16 +26,28 @@ class MemberProbeTest {
 
     @Test
     void detailIsTheLastProbeResult() {
-        assertEquals("301", detailAfter(up("200 in 1 ms"), up("200 in 2 ms"), up("301 in 15 ms")));
+        assertEquals(
+                "301",
+                detailAfter(
+                        up("200").withLatency(1),
+                        up("200").withLatency(2),
+                        up("301").withLatency(15)));
         assertEquals("no answer", detailAfter(up("1"), up("2"), new ProbeResult(false, "no answer")));
     }
 
     @Test
     void healthBasedOnSilenceIsFlaggedOnlyWhileItLasts() {
-        String weak = Observation.WEAK + "no answer within 500 ms counts as up";
-        assertEquals(weak, detailAfter(up("1"), up("2"), up(weak), up(weak)));
-        assertEquals("4 bytes", detailAfter(up(weak), up(weak), up("5 bytes in 1 ms"), up("4 bytes in 1 ms")));
-        List<ProbeResult> quiet = Stream.generate(() -> up(weak)).limit(5).toList();
+        ProbeResult silence = ProbeResult.weakSuccess("no answer within 500 ms counts as up");
+        String weak = "weak: no answer within 500 ms counts as up";
+        assertEquals(weak, detailAfter(up("1"), up("2"), silence, silence));
+        assertEquals(
+                "4 bytes",
+                detailAfter(
+                        silence,
+                        silence,
+                        up("5 bytes").withLatency(1),
+                        up("4 bytes").withLatency(1)));
+        List<ProbeResult> quiet = Stream.generate(() -> silence).limit(5).toList();
         assertEquals(weak, detailAfter(quiet.toArray(ProbeResult[]::new)));
     }
 }

@@ -13,75 +13,65 @@ import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.network.state.HostRoutes;
 import io.quorumlb.node.core.raft.state.LogHealth;
-import io.quorumlb.node.core.report.state.DoctorFinding;
+import io.quorumlb.node.core.report.state.Condition;
+import io.quorumlb.node.core.report.state.Condition.Kind;
 import io.quorumlb.node.core.report.state.FindingCode;
-import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The problems that a node reports about itself. Every problem appears in the node's report, and one with a
- * {@link FindingCode} is also a doctor finding. The messages are gossiped, so they must not change with time alone.
+ * The conditions that a node reports about itself, in its gossip and to the doctor. They are gossiped, so their texts
+ * must not change with time alone.
  */
-public final class NodeProblems {
+public final class NodeConditions {
     private final NodeState state;
     private final String self;
-    private final List<String> messages = new ArrayList<>();
-    private final List<DoctorFinding> findings = new ArrayList<>();
+    private final List<Condition> found = new ArrayList<>();
 
-    private NodeProblems(NodeState state) {
+    private NodeConditions(NodeState state) {
         this.state = state;
         this.self = state.settings().self().value();
     }
 
-    /** Returns the problems in a node's state. */
-    public static NodeProblems of(NodeState state) {
-        var problems = new NodeProblems(state);
-        problems.checkRaftLog();
-        problems.checkPools();
-        problems.checkSwitch();
-        problems.checkNetwork();
-        problems.checkService();
-        return problems;
-    }
-
-    /** Returns one message per problem. */
-    public List<String> messages() {
-        return List.copyOf(messages);
-    }
-
-    /** Returns the problems that have a doctor code. */
-    public List<DoctorFinding> findings() {
-        return List.copyOf(findings);
+    /** Returns the conditions in a node's state. */
+    public static List<Condition> of(NodeState state) {
+        var conditions = new NodeConditions(state);
+        conditions.checkRaftLog();
+        conditions.checkPools();
+        conditions.checkSwitch();
+        conditions.checkNetwork();
+        conditions.checkService();
+        return List.copyOf(conditions.found);
     }
 
     private void checkRaftLog() {
         LogHealth health = state.log().health();
-        if (!health.failure().isEmpty()) {
-            messages.add(NodeReport.stopped(health.failure()));
-        }
+        // Peers of the previous release match this prefix.
+        addIfSet(FindingCode.LOG_FAILED, "has stopped: ", health.failure());
         if (health.disk() != DiskLatency.WELL) {
             add(FindingCode.DISK_SLOW, LogHealth.SLOW_DISK);
         }
         if (state.log().isLeaderless()) {
-            messages.add("no Raft leader: changes are blocked; forwarding continues with the last generation");
+            add(
+                    FindingCode.NO_LEADER,
+                    "no Raft leader: changes are blocked; forwarding continues with the last generation");
         }
-        messages.addAll(DataDirectoryIds.lost(state));
+        found.addAll(DataDirectoryIds.lost(state));
         addIfSet(FindingCode.STATE_DIFFERS, "", state.committed().mismatch());
     }
 
     private void checkPools() {
-        Defects.describeAll(state).forEach(message -> add(FindingCode.DEFECT_CONTAINED, message));
-        UnservedListeners.of(state.cluster()).forEach(message -> add("", FindingCode.POOL_EMPTY, message));
+        found.addAll(Defects.conditions(state));
+        found.addAll(UnservedListeners.of(state.cluster()));
     }
 
     private void checkSwitch() {
         SwitchState datapath = state.datapath();
         FlowDumpState dump = datapath.dump();
         if (dump.isUntried()) {
-            messages.add("the switch has not been read yet");
+            add(FindingCode.SWITCH_UNREAD, "the switch has not been read yet");
         } else if (dump.snapshot().isEmpty()) {
             add(FindingCode.SWITCH_UNREACHABLE, "cannot reach Open vSwitch: " + dump.failure());
         }
@@ -118,15 +108,19 @@ public final class NodeProblems {
                 .forEach(message -> add(FindingCode.PORT_MISSING, message));
         for (Segment segment : state.cluster().model().segments().values()) {
             if (!state.settings().segments().containsKey(segment.name())) {
-                messages.add(
-                        "segment %s is missing from this node's configuration, so this node cannot reach its members"
-                                .formatted(segment.name()));
+                found.add(local(
+                                FindingCode.SEGMENT_UNCONFIGURED,
+                                "segment %s is missing from this node's configuration, so this node cannot reach its members"
+                                        .formatted(segment.name()))
+                        .about(Kind.SEGMENT, segment.name()));
             }
         }
         for (SharedLinkCheck.Status link : SharedLinkCheck.of(state)) {
             addIfSet(FindingCode.SHARED_LINK_BROKEN, "", link.problem());
             link.conflicts()
-                    .forEach(address -> add(FindingCode.ADDRESS_ON_HOST, SharedLinkCheck.describeConflict(address)));
+                    .forEach(address ->
+                            found.add(local(FindingCode.ADDRESS_ON_HOST, SharedLinkCheck.describeConflict(address))
+                                    .about(Kind.ADDRESS, address.toString())));
         }
         if (state.network().view().filter(view -> view.hostRoutes().tooMany()).isPresent()) {
             add(
@@ -135,28 +129,36 @@ public final class NodeProblems {
                             .formatted(HostRoutes.ROUTES_MAX));
         }
         NetworkPolling.sendFailure(state).ifPresent(message -> add(FindingCode.CANNOT_ASK, message));
-        messages.addAll(state.certificates().problems());
+        found.addAll(state.certificates().conditions());
     }
 
     private void checkService() {
         addIfSet(
                 FindingCode.ANNOUNCER, "route announcer: ", state.announcement().problem());
-        messages.addAll(RouteAnnouncement.problems(state));
+        RouteAnnouncement.problems(state).forEach(message -> add(FindingCode.FAMILY_UNFORWARDED, message));
         VipObstacles.missingBgp(state).ifPresent(message -> add(FindingCode.VIP_NEEDS_BGP, message));
         TunnelIntents.overflowProblems(state).forEach(message -> add(FindingCode.POOL_NOT_FORWARDED, message));
-        PoolObstacles.of(state).values().forEach(message -> add(FindingCode.POOL_NOT_FORWARDED, message));
+        PoolObstacles.of(state)
+                .forEach((id, message) -> state.cluster()
+                        .model()
+                        .pools()
+                        .find(id)
+                        .ifPresent(pool -> found.add(
+                                local(FindingCode.POOL_NOT_FORWARDED, message).about(Kind.POOL, pool.name()))));
         state.announcement().report().exportProblems().forEach(message -> add(FindingCode.VIP_NOT_EXPORTED, message));
         state.gateways().vips().report().conflicts().forEach(conflict -> {
-            if (state.cluster().model().hasVip(conflict.vip())) {
-                add(FindingCode.VIP_CONFLICT, conflict.describe());
-            } else {
-                add(FindingCode.ADDRESS_CONFLICT, conflict.describeForSource());
-            }
+            Condition condition = state.cluster().model().hasVip(conflict.vip())
+                    ? local(FindingCode.VIP_CONFLICT, conflict.describe())
+                    : local(FindingCode.ADDRESS_CONFLICT, conflict.describeForSource());
+            found.add(condition.about(Kind.ADDRESS, conflict.vip().toString()));
         });
-        state.service().blind().forEach((node, blind) -> add(node.value(), FindingCode.BLIND_NODE, blind.message()));
+        state.service()
+                .blind()
+                .forEach((node, blind) ->
+                        found.add(Condition.ofNode(node.value(), FindingCode.BLIND_NODE, blind.message())));
         String leaveReason = state.service().wantsOut();
         if (!leaveReason.isEmpty() && state.cluster().inService(state.settings().self())) {
-            messages.add("asked to leave service, but the leader has not granted it: " + leaveReason);
+            add(FindingCode.LEAVE_PENDING, "asked to leave service, but the leader has not granted it: " + leaveReason);
         }
     }
 
@@ -166,12 +168,11 @@ public final class NodeProblems {
         }
     }
 
-    private void add(FindingCode code, String message) {
-        add(self, code, message);
+    private void add(FindingCode code, String text) {
+        found.add(local(code, text));
     }
 
-    private void add(String node, FindingCode code, String message) {
-        messages.add(message);
-        findings.add(new DoctorFinding(node, code, message));
+    private Condition local(FindingCode code, String text) {
+        return Condition.ofNode(self, code, text);
     }
 }
