@@ -7,7 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>base</artifactId>
-  <description>Shared foundations: addresses, text, durable files, the backup format, the CA and Linux system calls</description>
+  <description>Shared foundations: addresses, text, HTTP responses, durable files, the backup format, the CA and Linux system calls</description>
 
   <dependencies>
     <dependency>

@@ -5,12 +5,16 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.quorumlb.client.EndpointFailure.Kind;
+import io.quorumlb.http.BadResponseException;
+import io.quorumlb.http.ResponseHead;
+import io.quorumlb.http.ResponseReader;
+import io.quorumlb.http.ResponseRules;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.ProtocolException;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -41,11 +45,19 @@ final class HttpConnection implements AutoCloseable {
     /** {@code Grpc-Timeout} has at most eight digits. */
     private static final long TIMEOUT_MILLIS_MAX = 99_999_999;
 
+    private static final ResponseRules RULES =
+            new ResponseRules(ResponseRules.Syntax.STRICT, 8 << 10, 8 << 10, 100, ResponseRules.UNLIMITED);
+    private static final int BODY_MAX = 16 << 20;
+
+    /** The first byte of a TLS alert, which a TLS server sends in response to plain text. */
+    private static final byte TLS_ALERT = 0x15;
+
     private final Endpoint endpoint;
     private final SocketAddress address;
     private final Optional<TlsDialer> tls;
     private final ByteTransport transport;
-    private final HttpWire wire;
+    private final ResponseReader reader;
+    private Deadline readDeadline = Deadlines.after(Duration.ZERO);
     private boolean reusable;
 
     /** Creates the connection. The socket is opened by the first exchange. */
@@ -55,7 +67,11 @@ final class HttpConnection implements AutoCloseable {
         this.tls = tls;
         transport =
                 endpoint.scheme() == Endpoint.Scheme.UNIX ? new UnixSocketTransport() : new TcpTransport(endpoint, tls);
-        wire = new HttpWire(transport::read);
+        reader = new ResponseReader(this::read, RULES);
+    }
+
+    private int read(byte[] buffer) throws IOException {
+        return transport.read(buffer, readDeadline);
     }
 
     SocketAddress address() {
@@ -83,19 +99,19 @@ final class HttpConnection implements AutoCloseable {
             Supplier<Duration> responseTimeout) {
         boolean connected = reusable;
         reusable = false;
-        HttpWire.Head first;
+        readDeadline = connect;
+        ResponseHead first;
         try {
             if (!connected) {
                 transport.connect(address, connect);
             }
             transport.write(head(request, token, responseTimeout.get()), connect);
-            first = wire.readHead(connect);
+            var _ = reader.readStatus();
+            first = reader.readHeaders();
         } catch (IOException e) {
             return connectFailure(e, connectTimeout);
         }
-        return first.status() == CONTINUE
-                ? sendBody(request.body(), responseTimeout.get())
-                : earlyResponse(first, connect);
+        return first.status() == CONTINUE ? sendBody(request.body(), responseTimeout.get()) : earlyResponse(first);
     }
 
     private byte[] head(Request request, Optional<String> token, Duration responseTimeout) {
@@ -103,7 +119,7 @@ final class HttpConnection implements AutoCloseable {
         String authorization = token.filter(_ -> endpoint.secured())
                 .map("Authorization: Bearer %s\r\n"::formatted)
                 .orElse("");
-        return HttpWire.ascii("POST /" + request.method() + " HTTP/1.1\r\nHost: " + endpoint.hostHeader()
+        return latin1("POST /" + request.method() + " HTTP/1.1\r\nHost: " + endpoint.hostHeader()
                 + "\r\nContent-Type: " + PROTOBUF
                 + "\r\nGrpc-Timeout: " + Math.min(responseTimeout.plus(GRACE).toMillis(), TIMEOUT_MILLIS_MAX) + "m\r\n"
                 + authorization
@@ -119,7 +135,7 @@ final class HttpConnection implements AutoCloseable {
             when endpoint.scheme() == Endpoint.Scheme.UNIX ->
                 failed(Kind.UNREACHABLE, "cannot open the socket: " + message);
             case TlsFailure failure -> new CallAttempt.Failed(failure.at(endpoint));
-            case ProtocolException _ -> wrongPort(message);
+            case BadResponseException bad -> notHttp(bad);
             // With TLS 1.3 a node rejects the client certificate only after the handshake.
             default ->
                 TlsFailure.isAlert(message)
@@ -128,37 +144,43 @@ final class HttpConnection implements AutoCloseable {
         };
     }
 
+    private CallAttempt notHttp(BadResponseException e) {
+        if (e.problem() == BadResponseException.Problem.HEADERS) {
+            return wrongPort("sent malformed HTTP headers");
+        }
+        return e.problem() == BadResponseException.Problem.NOT_HTTP && reader.lastRead()[0] == TLS_ALERT
+                ? new CallAttempt.Failed(TlsFailure.required().at(endpoint))
+                : wrongPort("does not speak HTTP/1.1");
+    }
+
     /** Reads a response that arrived before the body was sent; the request cannot have been executed. */
-    private CallAttempt earlyResponse(HttpWire.Head head, Deadline deadline) {
+    private CallAttempt earlyResponse(ResponseHead head) {
         if (!isFromNode(head)) {
             return unexpectedStatus(head.status());
         }
         try {
-            return decode(head, wire.readBody(head, deadline));
+            return decode(head, readBody());
         } catch (IOException _) {
             return failed(Kind.UNREACHABLE, "connection closed before the request was sent");
         }
     }
 
     private CallAttempt sendBody(ByteString body, Duration timeout) {
-        Deadline deadline = Deadlines.after(timeout);
+        readDeadline = Deadlines.after(timeout);
         try {
-            transport.write(chunked(body), deadline);
-            HttpWire.Head head = wire.readHead(deadline);
-            while (head.interim()) {
-                head = wire.readHead(deadline);
-            }
+            transport.write(chunked(body), readDeadline);
+            ResponseHead head = reader.readFinalHead();
             if (!isFromNode(head)) {
                 // A proxy may have forwarded the request before it failed.
                 return head.status() >= SERVER_ERROR
                         ? failed(Kind.UNKNOWN_OUTCOME, "responded with HTTP " + head.status())
                         : unexpectedStatus(head.status());
             }
-            CallAttempt attempt = decode(head, wire.readBody(head, deadline));
+            CallAttempt attempt = decode(head, readBody());
             // Only a new handshake can present a renewed certificate.
             boolean unauthenticated =
                     attempt instanceof CallAttempt.Rejected(var error) && error.code() == Status.Code.UNAUTHENTICATED;
-            reusable = !unauthenticated && !head.header("connection").equalsIgnoreCase("close");
+            reusable = !unauthenticated && !head.value("connection").equalsIgnoreCase("close");
             return attempt;
         } catch (SocketTimeoutException _) {
             return failed(Kind.UNKNOWN_OUTCOME, noResponse(timeout));
@@ -167,11 +189,15 @@ final class HttpConnection implements AutoCloseable {
         }
     }
 
-    private static boolean isFromNode(HttpWire.Head head) {
-        return head.header("content-type").equals(PROTOBUF);
+    private ByteString readBody() throws IOException {
+        return ByteString.copyFrom(reader.body(BODY_MAX).readAll());
     }
 
-    private CallAttempt decode(HttpWire.Head head, ByteString body) {
+    private static boolean isFromNode(ResponseHead head) {
+        return head.value("content-type").equals(PROTOBUF);
+    }
+
+    private CallAttempt decode(ResponseHead head, ByteString body) {
         if (head.status() == OK) {
             return new CallAttempt.Responded(body);
         }
@@ -232,7 +258,11 @@ final class HttpConnection implements AutoCloseable {
     }
 
     private static ByteString ascii(String text) {
-        return ByteString.copyFrom(HttpWire.ascii(text));
+        return ByteString.copyFrom(latin1(text));
+    }
+
+    private static byte[] latin1(String text) {
+        return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** Makes the exchange in progress, and any later one, fail immediately. */

@@ -3,7 +3,10 @@ package io.quorumlb.node.cli;
 import com.google.protobuf.Message;
 import com.google.rpc.Status;
 import io.grpc.MethodDescriptor;
+import io.quorumlb.http.ResponseReader;
+import io.quorumlb.http.ResponseRules;
 import java.io.ByteArrayInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.UnixDomainSocketAddress;
@@ -11,11 +14,12 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Arrays;
 
 /** Calls the API of the node on this host, through its unix socket. */
 record LocalNode(Path socket) {
     private static final String END_OF_HEAD = "\r\n\r\n";
+    private static final int OK = 200;
+    private static final ResponseRules RULES = ResponseRules.unlimited(ResponseRules.Syntax.STRICT);
 
     /**
      * Calls a unary method.
@@ -30,22 +34,21 @@ record LocalNode(Path socket) {
                 "Connection: close",
                 "Content-Type: application/x-protobuf",
                 "Content-Length: " + request.getSerializedSize());
-        byte[] response;
+        int status;
+        byte[] body;
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
             OutputStream out = Channels.newOutputStream(channel);
             out.write((head + END_OF_HEAD).getBytes(StandardCharsets.US_ASCII));
             request.writeTo(out);
-            response = Channels.newInputStream(channel).readAllBytes();
+            var response = new ResponseReader(Channels.newInputStream(channel)::read, RULES);
+            status = response.readFinalHead().status();
+            body = response.body(Long.MAX_VALUE).readAll();
+        } catch (EOFException e) {
+            throw new IOException("the node closed %s without a response".formatted(socket), e);
         } catch (IOException e) {
             throw new IOException("the node does not respond on %s: %s".formatted(socket, e.getMessage()), e);
         }
-        String text = new String(response, StandardCharsets.ISO_8859_1);
-        int end = text.indexOf(END_OF_HEAD);
-        if (end < 0) {
-            throw new IOException("the node closed %s without a response".formatted(socket));
-        }
-        byte[] body = Arrays.copyOfRange(response, end + END_OF_HEAD.length(), response.length);
-        if (!text.startsWith("HTTP/1.1 200 ")) {
+        if (status != OK) {
             throw new IOException(Status.parseFrom(body).getMessage());
         }
         return method.parseResponse(new ByteArrayInputStream(body));

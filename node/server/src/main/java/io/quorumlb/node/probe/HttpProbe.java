@@ -4,8 +4,14 @@ import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.HttpHeaders;
 import io.quorumlb.consensus.monitor.HttpMethod;
 import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.http.BadResponseException;
+import io.quorumlb.http.ResponseBody;
+import io.quorumlb.http.ResponseHead;
+import io.quorumlb.http.ResponseReader;
+import io.quorumlb.http.ResponseRules;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -18,6 +24,13 @@ final class HttpProbe {
     private static final int VERSION_NOT_SUPPORTED = 505;
     private static final int HTTPS_PORT = 443;
 
+    /** The stream limits the total size. */
+    private static final ResponseRules RULES = new ResponseRules(
+            ResponseRules.Syntax.LENIENT, 1024, ResponseRules.UNLIMITED, ResponseRules.UNLIMITED, 16 * 1024);
+
+    /** The start of an error response in which a demand for TLS is recognised. */
+    private static final int TLS_DEMAND_BYTES = 1024;
+
     private HttpProbe() {}
 
     static ProbeResult run(ProbeStream stream, ProbeTarget target, MonitorCheck.Http check, Deadline deadline)
@@ -25,43 +38,38 @@ final class HttpProbe {
         stream.write(request(target, check).getBytes(StandardCharsets.US_ASCII));
         // The request asks the server to close after its response.
         stream.beforeClose(stream::drain);
-        StatusLine line = new StatusLine();
-        byte[] bytes = new byte[StatusLine.LENGTH_MAX];
-        while (true) {
-            int length = stream.read(bytes);
-            if (length < 0) {
-                throw new ProbeFailure("closed without a response");
-            }
-            switch (line.add(bytes, length)) {
-                case StatusLine.ParseResult.Incomplete _ -> {
-                    // Keep reading until the line is complete or the deadline passes.
-                }
-                case StatusLine.ParseResult.NotHttp _ -> throw notHttp1(bytes, length);
-                case StatusLine.ParseResult.Status(int code) -> {
-                    return result(stream, check, code, line.received(), deadline);
-                }
-            }
+        var response = new ResponseReader(stream::read, RULES);
+        int code;
+        try {
+            code = response.readFinalStatus();
+        } catch (EOFException _) {
+            throw new ProbeFailure("closed without a response");
+        } catch (BadResponseException _) {
+            throw notHttp1(response.lastRead());
         }
+        return result(response, check, code, deadline);
     }
 
-    private static ProbeFailure notHttp1(byte[] bytes, int length) {
-        return WrongProtocol.isHttp2(bytes, length)
+    private static ProbeFailure notHttp1(byte[] bytes) {
+        return WrongProtocol.isHttp2(bytes, bytes.length)
                 ? new ProbeFailure(
                         ProbeFailure.Kind.WANTS_HTTP_2, "supports only HTTP/2, and the HTTP/2 request failed")
-                : new ProbeFailure(WrongProtocol.isTls(bytes, length) ? WrongProtocol.TLS : "not HTTP");
+                : new ProbeFailure(WrongProtocol.isTls(bytes, bytes.length) ? WrongProtocol.TLS : "not HTTP");
     }
 
-    private static ProbeResult result(
-            ProbeStream stream, MonitorCheck.Http check, int code, byte[] received, Deadline deadline)
+    private static ProbeResult result(ResponseReader response, MonitorCheck.Http check, int code, Deadline deadline)
             throws IOException {
+        byte[] start = response.lastRead();
         ExpectedHttpResponse expectation = check.expected();
-        var response = new Http1Response(stream, received);
         String header = expectation.weightHeader();
-        var head = new HttpResult(expectation, code, header.isEmpty() ? List.of() : response.header(header), deadline);
+        List<String> weights =
+                header.isEmpty() ? List.of() : readHeaders(response).values(header);
+        var head = new HttpResult(expectation, code, weights, deadline);
         if (head.needsBody()) {
-            var search = new BodySearch(expectation.body());
-            response.search(code, search);
-            return head.withBody(search);
+            if (header.isEmpty()) {
+                var _ = readHeaders(response);
+            }
+            return head.withBody(search(response, expectation.body()));
         }
         ProbeResult result = head.withoutBody();
         if (result.success()) {
@@ -70,9 +78,37 @@ final class HttpProbe {
         if (code == VERSION_NOT_SUPPORTED) {
             throw new ProbeFailure(ProbeFailure.Kind.WANTS_HTTP_2, result.text());
         }
-        boolean wantsTls =
-                check.tls().isEmpty() && code == BAD_REQUEST && WrongProtocol.demandsTls(received, received.length);
+        boolean wantsTls = check.tls().isEmpty()
+                && code == BAD_REQUEST
+                && WrongProtocol.demandsTls(start, Math.min(start.length, TLS_DEMAND_BYTES));
         return wantsTls ? Prober.failed(result.text() + ": " + WrongProtocol.TLS) : result;
+    }
+
+    /** A member may close the connection within its headers. */
+    private static ResponseHead readHeaders(ResponseReader response) throws IOException {
+        try {
+            return response.readHeaders();
+        } catch (EOFException _) {
+            return response.head();
+        }
+    }
+
+    /** Searches the body until the result is known or the body ends. */
+    private static BodySearch search(ResponseReader response, String text) throws IOException {
+        var search = new BodySearch(text);
+        ResponseBody body = response.body(Long.MAX_VALUE);
+        try {
+            while (search.needsMore()) {
+                byte[] part = body.readPart();
+                if (part.length == 0) {
+                    break;
+                }
+                search.add(part);
+            }
+        } catch (EOFException _) {
+            // A truncated body is searched as far as it arrived.
+        }
+        return search;
     }
 
     private static String request(ProbeTarget target, MonitorCheck.Http check) {

@@ -11,7 +11,6 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.dns.HostResolver;
 import io.quorumlb.text.Pem;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -100,8 +99,7 @@ public final class WebhookSender {
             try {
                 Socket socket = tls.isPresent() ? startTls(tls.get(), plain, webhook.url()) : plain;
                 socket.getOutputStream().write(request);
-                WebhookResponse response =
-                        WebhookResponse.read(new BufferedInputStream(socket.getInputStream()), Instant.now());
+                WebhookResponse response = WebhookResponse.read(socket.getInputStream(), Instant.now());
                 closeQuietly(socket);
                 return response;
             } catch (IOException e) {

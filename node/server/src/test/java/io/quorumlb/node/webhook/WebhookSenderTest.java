@@ -1,7 +1,6 @@
 package io.quorumlb.node.webhook;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -177,13 +176,25 @@ class WebhookSenderTest {
                 read("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 429\r\nRETRY-After: " + value + "\r\n\r\n"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "'', closed without a complete HTTP response",
+        "'HTTP/1.1 200 OK\r\nX: hunter2\r\n', closed without a complete HTTP response",
+        "'POST /hunter2 HTTP/1.1\r\n\r\n', the response is not HTTP/1"
+    })
+    void rejectsMalformedResponsesWithoutQuotingThem(String response, String message) {
+        assertEquals(
+                message, assertThrows(IOException.class, () -> read(response)).getMessage());
+    }
+
     @Test
-    void rejectsMalformedResponsesWithoutQuotingThem() {
-        for (String response : List.of(
-                "", "POST /hunter2 HTTP/1.1\r\n\r\n", "HTTP/1.1 200 OK\r\n" + "X: hunter2\r\n".repeat(5000) + "\r\n")) {
-            assertFalse(assertThrows(IOException.class, () -> read(response))
-                    .toString()
-                    .contains("hunter2"));
-        }
+    void limitsAllHeadsTogetherButNotTheBody() throws IOException {
+        String start = "HTTP/1.1 100\r\n\r\nHTTP/1.1 200\r\nX: ";
+        String largest = start + "x".repeat(32 * 1024 - start.length() - 4);
+        assertEquals(200, read(largest + "\r\n\r\nbody").status());
+        assertEquals(
+                "the response headers exceed 32 KiB",
+                assertThrows(IOException.class, () -> read(largest + "x\r\n\r\n"))
+                        .getMessage());
     }
 }

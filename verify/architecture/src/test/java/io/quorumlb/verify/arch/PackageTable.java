@@ -209,6 +209,7 @@ final class PackageTable {
 
         shell("text");
         shell("legacy");
+        shell("http");
         shell("backup");
         shell("ca", "net", "text").with("org.bouncycastle");
         shell("disk");
@@ -295,6 +296,7 @@ final class PackageTable {
                 .with(PROTOBUF);
         shell(
                         "node.probe",
+                        "http",
                         "linux",
                         "node.tls",
                         "ovs.neighbour",
@@ -396,7 +398,7 @@ final class PackageTable {
                         "maglev",
                         "net")
                 .with("io.micrometer");
-        shell("node.webhook", "node.core", "node.dns", "consensus.monitor", "consensus.webhook", "text")
+        shell("node.webhook", "node.core", "node.dns", "consensus.monitor", "consensus.webhook", "http", "text")
                 .with(JACKSON, "com.github.benmanes.caffeine.cache");
         shell(
                         "node.shell",
@@ -436,7 +438,7 @@ final class PackageTable {
                 .with(JACKSON, "org.snakeyaml.engine");
         wiring("node.runtime");
         wiring("node.cli").with("picocli", "com.google.rpc");
-        shell("client", "legacy", "proto.v1", "text").with(GRPC, PROTOBUF, "com.google.rpc");
+        shell("client", "http", "legacy", "proto.v1", "text").with(GRPC, PROTOBUF, "com.google.rpc");
         shell("client.manifest", "proto.v1", "text").with(PROTOBUF, "org.snakeyaml.engine");
         pure("kube.model", "net");
         pure("kube.reconcile", "kube.model", "net", "proto.v1").with(PROTOBUF);
