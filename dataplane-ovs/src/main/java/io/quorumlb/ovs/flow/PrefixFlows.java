@@ -30,7 +30,9 @@ public record PrefixFlows(SortedMap<Long, PrefixSet> byCookie) {
     /** Set if the list contains the address. */
     public static final int LISTED = 1 << 16;
 
-    private static final int PRIORITY = 100;
+    /** The priority of all these flows. */
+    public static final int PRIORITY = 100;
+
     private static final int ETH_TYPE_IPV4 = 0x0800;
     private static final int ETH_TYPE_IPV6 = 0x86dd;
     private static final List<Instruction> INSTRUCTIONS =

@@ -18,7 +18,8 @@ public final class SlotFlows {
     public static final int TABLE = 11;
     public static final SlotFlows NONE = new Builder(0).build();
 
-    private static final int PRIORITY = 100;
+    /** The priority of all these flows. */
+    public static final int PRIORITY = 100;
 
     /** The slot set ({@code reg0}) in the high half and the slot ({@code reg1}) in the low half; ascending. */
     private final long[] positions;

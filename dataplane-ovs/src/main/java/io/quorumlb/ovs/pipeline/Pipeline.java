@@ -21,7 +21,6 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
-import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.listener.ListenerFlows;
 import io.quorumlb.ovs.pipeline.sharedport.SharedPortFlows;
 import io.quorumlb.ovs.pipeline.sharedport.SharedPortTrackingFlows;
@@ -49,28 +48,12 @@ import java.util.function.IntPredicate;
  * Builds the flows for a {@link SwitchIntent}. Listeners, slots and egress are the same in all forwarding modes; {@link
  * ForwardingFlows} adds the rest.
  *
+ * <p>Ingress, listener, slot, NAT and egress tables are in every switch. The other features add theirs on demand, so
+ * that a switch programmed by an older version keeps its flows unchanged.
+ *
  * <p>Registers: {@code reg0} pool or slot set, {@code reg1} slot, {@code reg2} member, {@code reg3} listener.
  */
 public final class Pipeline {
-    /**
-     * The tables of every switch. The others get their miss flows on demand, so that a switch programmed by an older
-     * version keeps its flows unchanged.
-     */
-    private static final List<PipelineTable> BASE_TABLES = List.of(
-            PipelineTable.INGRESS,
-            PipelineTable.LISTENER,
-            PipelineTable.SLOT_FUNCTION,
-            PipelineTable.SLOTS,
-            PipelineTable.HANDOVER,
-            PipelineTable.MEMBER,
-            PipelineTable.UN_DNAT,
-            PipelineTable.TTL,
-            PipelineTable.EGRESS,
-            PipelineTable.RETURN_EGRESS,
-            PipelineTable.ECHO,
-            PipelineTable.ADVERTISEMENT,
-            PipelineTable.FINGERPRINT);
-
     private final SwitchIntent intent;
     private final FlowList flows = new FlowList();
     private final Map<Forwarding, ForwardingFlows> modes = new EnumMap<>(Forwarding.class);
@@ -111,7 +94,7 @@ public final class Pipeline {
     /** Builds at least the flows of the selected pools and those of no pool. */
     private static FlowList build(SwitchIntent intent, IntPredicate selected) {
         var pipeline = new Pipeline(intent, _ -> true);
-        BASE_TABLES.forEach(pipeline.flows::addMiss);
+
         VlanFlows.add(intent, pipeline.flows);
         IngressFlows.add(intent, pipeline.flows);
         intent.segments().values().forEach(segment -> YieldFlows.add(segment, pipeline.flows));

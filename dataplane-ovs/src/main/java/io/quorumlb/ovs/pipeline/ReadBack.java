@@ -19,11 +19,12 @@ import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.PoolFlows;
 import io.quorumlb.ovs.flow.SlotFlows;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
-import io.quorumlb.ovs.pipeline.egress.ClientRouteFlows;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Registers;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.ClientHopPriority;
+import io.quorumlb.ovs.pipeline.priority.ReturnEgressPriority;
 import io.quorumlb.ovs.pipeline.slot.SlotFunctions;
 import java.util.Collection;
 import java.util.Collections;
@@ -210,7 +211,7 @@ public final class ReadBack {
     private static SortedMap<IpFamily, MacAddress> destinationMacs(Collection<Flow> flows, Predicate<Flow> selected) {
         SortedMap<IpFamily, MacAddress> macs = new TreeMap<>();
         for (Flow flow : flows) {
-            if (selected.test(flow) && !ClientRouteFlows.isRoute(flow)) {
+            if (selected.test(flow) && !isRoute(flow)) {
                 written(flow.instructions(), Field.ETH_DST)
                         .ifPresent(mac -> macs.put(
                                 matched(flow, Field.ETH_TYPE).equals(OptionalInt.of(Headers.ETH_TYPE_IPV6))
@@ -235,7 +236,7 @@ public final class ReadBack {
         SortedMap<InterfacePrefix, MacAddress> routers = new TreeMap<>();
         for (Flow flow : flows) {
             if (flow.key().table() == PipelineTable.RETURN_EGRESS.id()
-                    && ClientRouteFlows.isRoute(flow)
+                    && isRoute(flow)
                     && flow.instructions().stream()
                             .anyMatch(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
                                     && actions.contains(new Action.Output(port)))) {
@@ -244,6 +245,12 @@ public final class ReadBack {
             }
         }
         return routers;
+    }
+
+    private static boolean isRoute(Flow flow) {
+        return ReturnEgressPriority.UPLINK_ROUTE.contains(flow.key())
+                || ReturnEgressPriority.SEGMENT_ROUTE.contains(flow.key())
+                || ClientHopPriority.ROUTE.contains(flow.key());
     }
 
     private static Optional<InterfacePrefix> prefix(Flow flow) {

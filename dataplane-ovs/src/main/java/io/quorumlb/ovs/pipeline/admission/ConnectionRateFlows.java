@@ -10,11 +10,14 @@ import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
+import io.quorumlb.ovs.pipeline.admission.Priorities.ConnectionRatePriority;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.ConntrackMark;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import java.util.List;
@@ -31,10 +34,6 @@ import java.util.TreeMap;
  * passes the meter whatever its flags.
  */
 public final class ConnectionRateFlows {
-    private static final int LOOKUP = 130;
-    private static final int KNOWN = 120;
-    private static final int NEW = 110;
-    private static final int OTHER = 100;
     private static final int SYN = 0x02;
     private static final int ACK = 0x10;
 
@@ -76,6 +75,13 @@ public final class ConnectionRateFlows {
                 : OptionalInt.empty();
     }
 
+    /** Adds the table if a listener has a limit. */
+    public static void addShared(SwitchIntent intent, FlowList flows) {
+        if (intent.listeners().stream().anyMatch(listener -> listener.connectionRate() > 0)) {
+            flows.addTables(Feature.ADMISSION);
+        }
+    }
+
     /** Adds the flows of a listener that has a limit. */
     public static void add(SwitchIntent intent, ServedListener listener, FlowList flows) {
         var rate = new ConnectionRateFlows(listener, flows);
@@ -83,25 +89,31 @@ public final class ConnectionRateFlows {
         if (listener.traffic().transport().orElse(Protocol.TCP) == Protocol.TCP) {
             Match tcp = rate.packets(Protocol.TCP);
             boolean tracked = intent.forwardingOf(listener) == Forwarding.SOURCE_NAT;
-            rate.pass(NEW, tracked ? tcp : tcp.with(Field.TCP_FLAGS, SYN, SYN | ACK), meter);
+            rate.pass(
+                    ConnectionRatePriority.NEW_CONNECTION,
+                    tracked ? tcp : tcp.with(Field.TCP_FLAGS, SYN, SYN | ACK),
+                    meter);
         }
         if (listener.matchesUdp()) {
             rate.addUdp(intent.zones().admitted(), meter);
         }
-        rate.pass(OTHER, Match.of().with(Field.REG3, listener.id()));
+        rate.pass(ConnectionRatePriority.OTHER, Match.of().with(Field.REG3, listener.id()));
     }
 
     private void addUdp(int zone, Action meter) {
         Match udp = packets(Protocol.UDP);
         add(
-                LOOKUP,
+                ConnectionRatePriority.UDP_LOOKUP,
                 udp.with(Field.REG14, 0, LOOKED_UP),
                 Instruction.ApplyActions.of(
                         new Action.SetField(Field.REG14, LOOKED_UP, LOOKED_UP),
                         new Action.Conntrack(zone, PipelineTable.CONNECTION_RATE.id())));
-        pass(KNOWN, udp.with(Field.CT_MARK, ADMITTED, ADMITTED), new Action.ConntrackClear());
         pass(
-                NEW,
+                ConnectionRatePriority.KNOWN_FLOW,
+                udp.with(Field.CT_MARK, ADMITTED, ADMITTED),
+                new Action.ConntrackClear());
+        pass(
+                ConnectionRatePriority.NEW_CONNECTION,
                 udp,
                 meter,
                 new Action.Conntrack(
@@ -112,13 +124,12 @@ public final class ConnectionRateFlows {
         return Headers.transport(listener.vip().family(), transport).with(Field.REG3, listener.id());
     }
 
-    private void pass(int priority, Match match, Action... actions) {
+    private void pass(Priority priority, Match match, Action... actions) {
         add(priority, match, Instruction.ApplyActions.of(actions), goTo(PipelineTable.SLOT_FUNCTION));
     }
 
-    private void add(int priority, Match match, Instruction... instructions) {
+    private void add(Priority priority, Match match, Instruction... instructions) {
         flows.add(
-                PipelineTable.CONNECTION_RATE,
                 priority,
                 match,
                 Cookie.of(Cookie.Kind.CONNECTION_RATE, listener.poolId(), listener.id()),

@@ -17,6 +17,8 @@ import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.IngressPriority;
+import io.quorumlb.ovs.pipeline.priority.SlotFunctionPriority;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
 
 /**
@@ -28,12 +30,6 @@ import io.quorumlb.ovs.pipeline.slot.SlotSets;
  * through a gateway by policy.
  */
 public final class SegmentClientFlows {
-    private static final int ICMP = 860;
-    /** Above the flow that takes all other packets from a segment for replies. */
-    private static final int VIP = 850;
-
-    private static final int REJECT = 201;
-
     /** In {@code reg14}: the packet arrived in a segment, and the VIP is elsewhere. */
     private static final int FROM_SEGMENT = 1;
 
@@ -52,14 +48,12 @@ public final class SegmentClientFlows {
                 Port port = segment.port();
                 if (!port.shared() && port.number() != home) {
                     flows.add(
-                            PipelineTable.INGRESS,
-                            ICMP,
+                            IngressPriority.SEGMENT_CLIENT_ICMP,
                             Headers.to(IngressFlows.icmpToNode(port, vip.family()), vip),
                             cookie,
                             goTo(PipelineTable.ECHO));
                     flows.add(
-                            PipelineTable.INGRESS,
-                            VIP,
+                            IngressPriority.SEGMENT_CLIENT,
                             Headers.to(IngressFlows.toNode(port, vip.family()), vip),
                             cookie,
                             Instruction.ApplyActions.of(new Action.SetField(Field.REG14, FROM_SEGMENT, FROM_SEGMENT)),
@@ -73,8 +67,7 @@ public final class SegmentClientFlows {
     public static void addRejection(SwitchIntent intent, ServedPool pool, FlowList flows) {
         if (intent.segmentClients() && pool.forwarding() == Forwarding.NAT) {
             flows.add(
-                    PipelineTable.SLOT_FUNCTION,
-                    REJECT,
+                    SlotFunctionPriority.SEGMENT_CLIENT,
                     SlotSets.ofPool(pool.id()).with(Field.REG14, FROM_SEGMENT, FROM_SEGMENT),
                     Cookie.of(Cookie.Kind.NAT_NEIGHBOUR, pool.id(), 0),
                     SlotSets.rejection());

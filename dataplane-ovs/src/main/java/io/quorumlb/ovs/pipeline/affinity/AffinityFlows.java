@@ -22,16 +22,22 @@ import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
+import io.quorumlb.ovs.pipeline.affinity.Priorities.ClientCopyPriority;
+import io.quorumlb.ovs.pipeline.affinity.Priorities.ClientRecordPriority;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
-import io.quorumlb.ovs.pipeline.layout.DrainCounters;
+import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.TcpFlags;
+import io.quorumlb.ovs.pipeline.priority.ClientChoicePriority;
+import io.quorumlb.ovs.pipeline.priority.ReceiveCopyPriority;
+import io.quorumlb.ovs.pipeline.priority.RoutePriority;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
 import java.util.List;
 import java.util.stream.Stream;
@@ -108,31 +114,27 @@ public final class AffinityFlows {
     }
 
     private void addShared(Replication replication) {
-        for (PipelineTable table :
-                List.of(PipelineTable.CLIENT_CHOICE, PipelineTable.CLIENT_RECORD, PipelineTable.CLIENT_COPY)) {
-            flows.addMiss(table);
-        }
-        add(PipelineTable.CLIENT_CHOICE, 10, Match.of(), new Action.SetField(RECORDED, 0));
-        add(PipelineTable.CLIENT_RECORD, 200, Match.of().with(MEMBER, 0));
-        add(PipelineTable.CLIENT_RECORD, 10, Match.of());
+        flows.addTables(Feature.AFFINITY);
+        add(ClientChoicePriority.OTHER, Match.of(), new Action.SetField(RECORDED, 0));
+        add(ClientRecordPriority.NO_MEMBER, Match.of().with(MEMBER, 0));
+        add(ClientRecordPriority.OTHER, Match.of());
 
         // An older UDP flow is on the recorded member, so the previous owner would only split a new client's flows.
         Action notLearning = FLAGS.off(LEARNING).set();
         Match stored = FLAGS.on(STORED).match();
-        add(PipelineTable.CLIENT_COPY, 50, stored, notLearning);
-        add(PipelineTable.CLIENT_COPY, 10, Match.of());
+        add(ClientCopyPriority.STORED, stored, notLearning);
+        add(ClientCopyPriority.OTHER, Match.of());
         // A node that lacks entries must not replace those of its peers.
         if (!replication.filling()) {
-            add(PipelineTable.CLIENT_COPY, 110, stored.with(RECORDED, 0), copy(), notLearning);
+            add(ClientCopyPriority.CHANGED, stored.with(RECORDED, 0), copy(), notLearning);
         }
         for (IpFamily family : IpFamily.values()) {
             if (!replication.filling()) {
-                add(PipelineTable.CLIENT_COPY, 100, FLAGS.on(STORED | URGENT).in(TcpFlags.syn(family)), copy());
+                add(ClientCopyPriority.URGENT_SYN, FLAGS.on(STORED | URGENT).in(TcpFlags.syn(family)), copy());
             }
             Action[] pool = {new Action.Move(LABEL, ConnectionEntry.POOL_OFFSET, Field.REG0, 0, Short.SIZE)};
             add(
-                    PipelineTable.RECEIVE_COPY,
-                    95,
+                    ReceiveCopyPriority.CLIENT,
                     ConnectionState.is(CopyKind.CLIENT).in(Headers.ip(family)),
                     join(pool, RECORD));
         }
@@ -159,8 +161,7 @@ public final class AffinityFlows {
             call(PipelineTable.ROUTE)
         };
         add(
-                PipelineTable.ROUTE,
-                100,
+                RoutePriority.AFFINITY,
                 FLAGS.on(INTERCEPT).off(DONE).in(SlotSets.ofPool(pool.id())),
                 join(lookUp(pool.id()), choose, RECORD, finish));
     }
@@ -177,15 +178,15 @@ public final class AffinityFlows {
     private void addChoice(ServedPool pool, ClientAffinity affinity) {
         pool.members()
                 .forEach(member -> add(
-                        PipelineTable.CLIENT_CHOICE, 900, recorded(member.id()).with(MEMBER, member.id())));
+                        ClientChoicePriority.UNCHANGED, recorded(member.id()).with(MEMBER, member.id())));
         if (pool.forwarding() == Forwarding.SOURCE_NAT) {
-            addKept(affinity, 100, cookie);
+            addKept(affinity, ClientChoicePriority.KEPT, cookie);
         } else if (inHandover(pool)) {
             // Outside the connection table, only the slot's owner can have a connection.
             Match untracked =
                     FLAGS.off(BOTH_WAYS).in(SlotSets.ofPool(pool.id())).with(PREVIOUS, 0);
-            add(PipelineTable.CLIENT_CHOICE, 800, untracked, new Action.SetField(RECORDED, 0));
-            addKept(affinity, DrainCounters.OLDER, Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0));
+            add(ClientChoicePriority.UNTRACKED_SLOT, untracked, new Action.SetField(RECORDED, 0));
+            addKept(affinity, ClientChoicePriority.OLDER, Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0));
         }
     }
 
@@ -197,9 +198,9 @@ public final class AffinityFlows {
                 .filter(member -> !affinity.members().contains(member))
                 .map(member -> FLAGS.on(STORED).match().with(PREVIOUS, member))
                 .forEach(stored -> {
-                    add(PipelineTable.CLIENT_COPY, 51, stored);
+                    add(ClientCopyPriority.STORED_IN_VACATED_SLOT, stored);
                     if (copies) {
-                        add(PipelineTable.CLIENT_COPY, 111, stored.with(RECORDED, 0), copy());
+                        add(ClientCopyPriority.CHANGED_IN_VACATED_SLOT, stored.with(RECORDED, 0), copy());
                     }
                 });
     }
@@ -208,10 +209,9 @@ public final class AffinityFlows {
         return pool.tracking().epoch() != 0;
     }
 
-    private void addKept(ClientAffinity affinity, int priority, long counter) {
+    private void addKept(ClientAffinity affinity, Priority priority, long counter) {
         affinity.members()
                 .forEach(member -> flows.add(
-                        PipelineTable.CLIENT_CHOICE,
                         priority,
                         recorded(member),
                         counter,
@@ -229,15 +229,14 @@ public final class AffinityFlows {
                 .with(Field.ETH_TYPE, family == IpFamily.IPV4 ? Headers.ETH_TYPE_IPV4 : Headers.ETH_TYPE_IPV6);
         for (int shard = 0; shard < ClientEntries.SHARDS; shard++) {
             add(
-                    PipelineTable.CLIENT_RECORD,
-                    100,
+                    ClientRecordPriority.LEARN,
                     clients.with(SHARD, shard),
                     ClientEntries.learn(poolId, shard, family, affinity, STORED));
         }
     }
 
-    private void add(PipelineTable table, int priority, Match match, Action... actions) {
-        flows.add(table, priority, match, cookie, Instruction.ApplyActions.of(actions));
+    private void add(Priority priority, Match match, Action... actions) {
+        flows.add(priority, match, cookie, Instruction.ApplyActions.of(actions));
     }
 
     private static Action[] join(Action[]... parts) {

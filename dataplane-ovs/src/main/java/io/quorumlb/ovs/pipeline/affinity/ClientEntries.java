@@ -10,11 +10,11 @@ import io.quorumlb.ovs.connection.StoredClient;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
-import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.pipeline.affinity.Priorities.ClientsPriority;
 import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
@@ -61,8 +61,7 @@ public final class ClientEntries {
     static Action learn(int pool, int shard, IpFamily family, ClientAffinity affinity, long stored) {
         int seconds = Math.toIntExact(affinity.lifetime().toSeconds());
         return new Action.Learn(
-                new FlowKey(
-                        PipelineTable.CLIENTS.id(), seconds, Headers.ip(family).with(POOL, pool)),
+                ClientsPriority.LIFETIME.plus(seconds).key(Headers.ip(family).with(POOL, pool)),
                 cookie(pool, shard),
                 List.of(Headers.source(family)),
                 List.of(new Action.Move(ConnectionState.MEMBER, RECORDED)),
@@ -78,7 +77,7 @@ public final class ClientEntries {
 
     /** Returns true if the switch has that table, which its miss flow shows. */
     public static boolean areLearned(SwitchSnapshot snapshot) {
-        return snapshot.shared().containsKey(new FlowKey(PipelineTable.CLIENT_RECORD.id(), 0, Match.of()));
+        return snapshot.shared().containsKey(PipelineTable.CLIENT_RECORD.missKey());
     }
 
     /** Returns the entry that a learned flow holds; empty for a flow of another form. */

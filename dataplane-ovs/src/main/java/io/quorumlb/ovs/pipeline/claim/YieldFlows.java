@@ -9,20 +9,24 @@ import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
-import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.packet.VipClaim;
+import io.quorumlb.ovs.pipeline.claim.Priorities.ClaimRevisionPriority;
+import io.quorumlb.ovs.pipeline.claim.Priorities.ClaimSenderPriority;
+import io.quorumlb.ovs.pipeline.claim.Priorities.YieldPriority;
 import io.quorumlb.ovs.pipeline.ingress.ResponderFlows;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SegmentVip;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.IngressPriority;
 import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -35,11 +39,6 @@ import java.util.TreeSet;
  * <p>Registers: {@code reg4} the revision with which this node owns the VIP, {@code reg5} the claimed revision.
  */
 public final class YieldFlows {
-    /** Above the responders and the claim flow, so that later claims are dropped at once. */
-    private static final int YIELDED = 995;
-
-    private static final int CLAIM = 993;
-    private static final int MATCH = 100;
     private static final int OBJECT_MASK = 0xff_ffff;
     private static final int GOLDEN_RATIO = 0x9e37_79b1;
 
@@ -52,14 +51,11 @@ public final class YieldFlows {
         if (segment.vips().isEmpty()) {
             return;
         }
-        flows.addMiss(PipelineTable.CLAIM_SENDER);
-        flows.addMiss(PipelineTable.CLAIM_REVISION);
-        flows.addMiss(PipelineTable.YIELD);
+        flows.addTables(Feature.CLAIM);
         Port port = segment.port();
         for (MacAddress peer : segment.peers()) {
             flows.add(
-                    PipelineTable.CLAIM_SENDER,
-                    MATCH,
+                    ClaimSenderPriority.PEER,
                     Match.of().with(Field.IN_PORT, port.number()).with(Field.ETH_SRC, peer.value()),
                     COOKIE,
                     goTo(PipelineTable.CLAIM_REVISION));
@@ -97,8 +93,7 @@ public final class YieldFlows {
                 .with(Field.ETH_DST, port.mac().value());
         boolean ipv4 = vip.family() == IpFamily.IPV4;
         flows.add(
-                PipelineTable.INGRESS,
-                CLAIM,
+                IngressPriority.CLAIM,
                 toNode.with(Headers.term(ipv4 ? Field.ARP_SPA : Field.IPV6_SRC, vip)),
                 COOKIE,
                 Instruction.ApplyActions.of(
@@ -106,8 +101,7 @@ public final class YieldFlows {
                         new Action.Move(
                                 ipv4 ? Field.ARP_THA : Field.IPV6_DST, 0, Field.REG5, 0, VipClaim.REVISION_BITS)),
                 goTo(PipelineTable.CLAIM_SENDER));
-        flows.add(
-                PipelineTable.YIELD, MATCH, requestFor(vip), COOKIE, Instruction.ApplyActions.of(learn(vip, revision)));
+        flows.add(YieldPriority.OWNED_VIP, requestFor(vip), COOKIE, Instruction.ApplyActions.of(learn(vip, revision)));
     }
 
     /** OpenFlow cannot compare two fields. The highest bit in which they differ decides; equal revisions miss. */
@@ -115,14 +109,12 @@ public final class YieldFlows {
         for (int bit = 0; bit < VipClaim.REVISION_BITS; bit++) {
             long mask = 1L << bit;
             flows.add(
-                    PipelineTable.CLAIM_REVISION,
-                    MATCH + bit,
+                    ClaimRevisionPriority.DIFFERING_BIT.plus(bit),
                     Match.of().with(Field.REG4, 0, mask).with(Field.REG5, mask, mask),
                     COOKIE,
                     goTo(PipelineTable.YIELD));
             flows.add(
-                    PipelineTable.CLAIM_REVISION,
-                    MATCH + bit,
+                    ClaimRevisionPriority.DIFFERING_BIT.plus(bit),
                     Match.of().with(Field.REG4, mask, mask).with(Field.REG5, 0, mask),
                     Cookie.of(Cookie.Kind.NOT_OURS, 0, 0));
         }
@@ -135,7 +127,7 @@ public final class YieldFlows {
     private static Action.Learn learn(IpAddress vip, long revision) {
         int address = (Arrays.hashCode(vip.bytes()) * GOLDEN_RATIO) >>> Byte.SIZE;
         return new Action.Learn(
-                new FlowKey(PipelineTable.INGRESS.id(), YIELDED, requestFor(vip)),
+                IngressPriority.YIELDED.key(requestFor(vip)),
                 Cookie.of(Cookie.Kind.YIELD, 0, (address + (int) revision) & OBJECT_MASK));
     }
 

@@ -6,11 +6,14 @@ import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
-import io.quorumlb.ovs.pipeline.layout.DrainCounters;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.priority.ClientChoicePriority;
+import io.quorumlb.ovs.pipeline.priority.DiversionPriority;
+import io.quorumlb.ovs.pipeline.priority.DrainPriority;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -129,11 +132,11 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
         }
         if (Cookie.isKind(cookie, Cookie.Kind.HANDOVER) && Cookie.object(cookie) != 0) {
             return List.of(
-                    flow.key().priority() == DrainCounters.HEARD
+                    DiversionPriority.SEEN.contains(flow.key()) || DrainPriority.SEEN.contains(flow.key())
                             ? new Heard(Cookie.object(cookie))
                             : new Ended(Cookie.object(cookie)));
         }
-        if (DrainCounters.isOlder(flow.key())) {
+        if (countsOlder(flow.key())) {
             return List.of(new Older(Cookie.pool(cookie)));
         }
         return DropCause.of(cookie)
@@ -141,6 +144,14 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
                         ? List.of(dropped(cause, flow), new Filtered(Cookie.object(cookie)))
                         : List.of(dropped(cause, flow)))
                 .orElse(List.of());
+    }
+
+    /** Returns true for a flow that counts the packets of connections which predate a handover. */
+    private static boolean countsOlder(FlowKey key) {
+        return DiversionPriority.OLDER.contains(key)
+                || ClientChoicePriority.OLDER.contains(key)
+                || DrainPriority.OLDER.contains(key)
+                || DrainPriority.MARK_COUNTED.contains(key);
     }
 
     private static FlowCounterKey dropped(DropCause cause, Flow flow) {

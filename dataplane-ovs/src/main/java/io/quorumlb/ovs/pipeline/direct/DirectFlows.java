@@ -13,8 +13,9 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
-import io.quorumlb.ovs.pipeline.layout.TrafficPriority;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.MemberPriority;
+import io.quorumlb.ovs.pipeline.priority.UnDnatPriority;
 import java.util.List;
 
 /**
@@ -22,11 +23,6 @@ import java.util.List;
  * The member has the VIP and replies to the client itself.
  */
 public final class DirectFlows {
-    private static final int MEMBER = 100;
-
-    /** Above the flow that sends ICMP errors to the controller: a member's errors need no translation either. */
-    private static final int ROUTED_REPLY = TrafficPriority.ERROR + 100;
-
     private final SwitchIntent intent;
     private final FlowList flows;
 
@@ -45,8 +41,7 @@ public final class DirectFlows {
             if (intent.returnsDirectly(listener)) {
                 Match fromVip = Headers.from(Headers.ip(listener.vip().family()), listener.vip());
                 dedicated.forEach(port -> flows.add(
-                        PipelineTable.UN_DNAT,
-                        ROUTED_REPLY,
+                        UnDnatPriority.DIRECT_REPLY,
                         fromVip.with(Field.IN_PORT, port.number()),
                         Cookie.of(Cookie.Kind.DIRECT_REPLY, 0, 0),
                         goTo(PipelineTable.RETURN_EGRESS)));
@@ -59,8 +54,7 @@ public final class DirectFlows {
         for (ServedMember member : pool.members()) {
             if (intent.segments().containsKey(member.segment())) {
                 listeners.forEach(listener -> flows.add(
-                        PipelineTable.MEMBER,
-                        MEMBER,
+                        MemberPriority.MEMBER,
                         Match.of().with(Field.REG2, member.id()).with(Field.REG3, listener.id()),
                         Cookie.of(Cookie.Kind.MEMBER, pool.id(), member.id()),
                         goTo(PipelineTable.TTL)));

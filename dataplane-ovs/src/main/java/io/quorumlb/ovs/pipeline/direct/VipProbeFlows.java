@@ -19,6 +19,7 @@ import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.pipeline.direct.Priorities.ProbeReplyPriority;
 import io.quorumlb.ovs.pipeline.ingress.IngressFlows;
 import io.quorumlb.ovs.pipeline.ingress.ResponderFlows;
 import io.quorumlb.ovs.pipeline.intent.Port;
@@ -26,10 +27,12 @@ import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.VipProbes;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.Reversal;
+import io.quorumlb.ovs.pipeline.priority.IngressPriority;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,11 +47,6 @@ import java.util.stream.Stream;
  * balancer therefore does not pass with another member's reply.
  */
 public final class VipProbeFlows {
-    /** Above the flows for local and gateway addresses, to which the replies are addressed. */
-    private static final int INGRESS = 1010;
-
-    private static final int ERROR = 110;
-    private static final int REPLY = 100;
     private static final long COOKIE = Cookie.of(Cookie.Kind.PROBE, 0, 0);
 
     private VipProbeFlows() {}
@@ -67,9 +65,9 @@ public final class VipProbeFlows {
 
     /** Adds the flows of table 70 that no single probe needs. */
     public static void addReplyTable(FlowList flows) {
-        flows.addMiss(PipelineTable.PROBE_REPLY);
+        flows.addTables(Feature.DIRECT);
         for (IpFamily family : IpFamily.values()) {
-            ResponderFlows.addIcmpErrors(PipelineTable.PROBE_REPLY, ERROR, Cookie.Kind.PROBE_ERROR, family, flows);
+            ResponderFlows.addIcmpErrors(ProbeReplyPriority.ICMP_ERROR, Cookie.Kind.PROBE_ERROR, family, flows);
         }
     }
 
@@ -132,7 +130,7 @@ public final class VipProbeFlows {
         reflect.addAll(List.of(toHostMac, new Action.InPort()));
         return List.of(
                 flow(
-                        new FlowKey(PipelineTable.PROBE_REPLY.id(), REPLY, Headers.ip(family)),
+                        ProbeReplyPriority.REPLY.key(Headers.ip(family)),
                         Instruction.ApplyActions.of(
                                 Headers.setDestination(ProbeNetwork.host(family).address()),
                                 toHostMac,
@@ -183,7 +181,7 @@ public final class VipProbeFlows {
     }
 
     private static FlowKey ingress(Match match) {
-        return new FlowKey(PipelineTable.INGRESS.id(), INGRESS, match);
+        return IngressPriority.VIP_PROBE.key(match);
     }
 
     private static Flow flow(FlowKey key, Instruction... instructions) {

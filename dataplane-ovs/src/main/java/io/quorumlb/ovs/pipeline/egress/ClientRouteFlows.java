@@ -4,7 +4,6 @@ import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.intent.ClientRoute;
 import io.quorumlb.ovs.pipeline.intent.Port;
@@ -12,12 +11,13 @@ import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
-import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.ReturnEgressPriority;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.function.ObjIntConsumer;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -25,11 +25,6 @@ import java.util.stream.Stream;
  * depth among the routes that contain it, which gives the longest prefix match within few priorities.
  */
 public final class ClientRouteFlows {
-    /** Above the flows for the next hop and for clients on the link. */
-    private static final int BASE = 120;
-    /** Two ranges of this size fit below the flows that drop expired packets. */
-    private static final int DEPTHS = 40;
-
     /**
      * A neighbour on a link.
      *
@@ -45,19 +40,21 @@ public final class ClientRouteFlows {
         forEach(
                 intent,
                 intent.uplink(),
+                ReturnEgressPriority.UPLINK_ROUTE,
                 (route, priority) -> addNat(intent, intent.uplink(), route, priority, clients(route), flows));
         for (SegmentPort segment : intent.segments().values()) {
             if (segment.port().number() != intent.uplink().number()) {
                 forEach(
                         intent,
                         segment.port(),
+                        ReturnEgressPriority.SEGMENT_ROUTE,
                         (route, priority) -> Optional.ofNullable(segment.prefixes()
                                         .get(route.prefix().address().family()))
                                 .ifPresent(vips -> addNat(
                                         intent,
                                         segment.port(),
                                         route,
-                                        priority + DEPTHS,
+                                        priority,
                                         Headers.fromNetwork(clients(route), vips),
                                         flows)));
             }
@@ -65,10 +62,9 @@ public final class ClientRouteFlows {
     }
 
     private static void addNat(
-            SwitchIntent intent, Port port, ClientRoute route, int priority, Match replies, FlowList flows) {
+            SwitchIntent intent, Port port, ClientRoute route, Priority priority, Match replies, FlowList flows) {
         hop(intent, port, route)
                 .ifPresent(hop -> flows.add(
-                        PipelineTable.RETURN_EGRESS,
                         priority,
                         replies,
                         Cookie.of(Cookie.Kind.EGRESS, 0, 0),
@@ -96,17 +92,14 @@ public final class ClientRouteFlows {
                 .or(() -> nextHop(intent, client.family()));
     }
 
-    /** Returns true if a flow of the two tables belongs to a route. */
-    public static boolean isRoute(Flow flow) {
-        return flow.key().priority() >= BASE && flow.key().priority() < BASE + 2 * DEPTHS;
-    }
-
+    /** Returns the match for the packets to a route's network. */
     public static Match clients(ClientRoute route) {
         return Headers.toNetwork(Headers.ip(route.prefix().address().family()), route.prefix());
     }
 
     /** Passes each route of a port with its priority. The order of the routes puts a prefix before those inside it. */
-    public static void forEach(SwitchIntent intent, Port port, ObjIntConsumer<ClientRoute> action) {
+    public static void forEach(
+            SwitchIntent intent, Port port, Priority range, BiConsumer<ClientRoute, Priority> action) {
         Deque<InterfacePrefix> enclosing = new ArrayDeque<>();
         for (ClientRoute route : intent.links().routes()) {
             if (route.port() == port.number()) {
@@ -114,7 +107,7 @@ public final class ClientRouteFlows {
                         && !enclosing.getLast().contains(route.prefix().address())) {
                     enclosing.removeLast();
                 }
-                action.accept(route, BASE + Math.min(enclosing.size(), DEPTHS - 1));
+                action.accept(route, range.plus(Math.min(enclosing.size(), range.levels() - 1)));
                 enclosing.addLast(route.prefix());
             }
         }

@@ -9,15 +9,20 @@ import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.pipeline.egress.Priorities.TtlPriority;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.EgressPriority;
+import io.quorumlb.ovs.pipeline.priority.ReturnEgressPriority;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +53,7 @@ public final class EgressFlows {
             Match ofMember = Match.of().with(Field.REG2, member.id());
             Optional<MacAddress> mac = member.mac();
             if (mac.isEmpty()) {
-                flows.add(PipelineTable.EGRESS, 100, ofMember, Cookie.of(Cookie.Kind.NO_MAC, pool.id(), member.id()));
+                flows.add(EgressPriority.MEMBER, ofMember, Cookie.of(Cookie.Kind.NO_MAC, pool.id(), member.id()));
                 continue;
             }
             if (pool.forwarding() == Forwarding.TUNNEL) {
@@ -59,8 +64,7 @@ public final class EgressFlows {
             boolean hairpin = pool.forwarding() != Forwarding.NAT
                     || port.number() == intent.uplink().number();
             flows.add(
-                    PipelineTable.EGRESS,
-                    100,
+                    EgressPriority.MEMBER,
                     ofMember,
                     Cookie.of(Cookie.Kind.EGRESS, pool.id(), member.id()),
                     new Instruction.ApplyActions(send(port, mac.get(), hairpin)));
@@ -69,12 +73,12 @@ public final class EgressFlows {
 
     /** Adds the flows that all pools share. */
     public static void addShared(SwitchIntent intent, FlowList flows) {
+        flows.addTables(Feature.EGRESS);
         for (IpFamily family : IpFamily.values()) {
-            dropExpired(PipelineTable.TTL, family, flows);
-            dropExpired(PipelineTable.RETURN_EGRESS, family, flows);
+            dropExpired(TtlPriority.EXPIRED, Headers.ip(family), flows);
+            dropExpired(ReturnEgressPriority.EXPIRED, Headers.ip(family), flows);
             flows.add(
-                    PipelineTable.TTL,
-                    10,
+                    TtlPriority.DECREMENT,
                     Headers.ip(family),
                     Cookie.of(Cookie.Kind.EGRESS, 0, 0),
                     Instruction.ApplyActions.of(new Action.DecTtl()),
@@ -87,7 +91,7 @@ public final class EgressFlows {
     private static void addReturn(SwitchIntent intent, IpFamily family, FlowList flows) {
         Optional<MacAddress> router = intent.nextHop(family);
         if (router.isEmpty()) {
-            flows.add(PipelineTable.RETURN_EGRESS, 100, Headers.ip(family), Cookie.of(Cookie.Kind.NO_MAC, 0, 0));
+            flows.add(ReturnEgressPriority.NEXT_HOP, Headers.ip(family), Cookie.of(Cookie.Kind.NO_MAC, 0, 0));
             return;
         }
         Port uplink = intent.uplink();
@@ -95,8 +99,7 @@ public final class EgressFlows {
                 .anyMatch(segment -> segment.port().number() == uplink.number());
 
         flows.add(
-                PipelineTable.RETURN_EGRESS,
-                100,
+                ReturnEgressPriority.NEXT_HOP,
                 Headers.ip(family),
                 Cookie.of(Cookie.Kind.EGRESS, 0, 0),
                 route(uplink, router.get(), hairpin));
@@ -122,15 +125,13 @@ public final class EgressFlows {
         return actions;
     }
 
-    /** Drops expired packets explicitly, because dec_ttl would send them through the switch's slow path. */
-    public static void dropExpired(PipelineTable table, IpFamily family, FlowList flows) {
-        dropExpired(table, 200, Headers.ip(family), flows);
-    }
-
-    /** Drops those of the given IP packets that have expired. */
-    public static void dropExpired(PipelineTable table, int priority, Match packets, FlowList flows) {
+    /** Drops the given IP packets if they have expired, because dec_ttl would send them through the switch's slow path. */
+    public static void dropExpired(Priority priority, Match packets, FlowList flows) {
         for (int ttl = 0; ttl <= TTL_EXPIRED_MAX; ttl++) {
-            flows.add(table, priority, packets.with(Field.IP_TTL, ttl), Cookie.of(Cookie.Kind.TTL, 0, table.id()));
+            flows.add(
+                    priority,
+                    packets.with(Field.IP_TTL, ttl),
+                    Cookie.of(Cookie.Kind.TTL, 0, priority.table().id()));
         }
     }
 }

@@ -9,12 +9,16 @@ import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.PrefixFlows;
+import io.quorumlb.ovs.pipeline.filter.Priorities.PrefixesPriority;
+import io.quorumlb.ovs.pipeline.filter.Priorities.SourceFilterPriority;
 import io.quorumlb.ovs.pipeline.intent.SourceFilters;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,11 +46,9 @@ public final class SourceFilterFlows {
         if (filters.listeners().isEmpty()) {
             return;
         }
-        flows.addMiss(PipelineTable.SOURCE_FILTER);
-        flows.addMiss(PipelineTable.PREFIXES);
+        flows.addTables(Feature.FILTER);
         flows.add(
-                PipelineTable.SOURCE_FILTER,
-                300,
+                SourceFilterPriority.PASS,
                 RESULT.on(ALLOWED | UNLISTED).match(),
                 Cookie.of(Cookie.Kind.SOURCE_FILTER, 0, 0),
                 Instruction.ApplyActions.of(
@@ -56,8 +58,7 @@ public final class SourceFilterFlows {
             long cookie = Cookie.of(Cookie.Kind.PREFIX, 0, id);
             byCookie.put(cookie, prefixes);
             flows.add(
-                    PipelineTable.PREFIXES,
-                    10,
+                    PrefixesPriority.UNLISTED,
                     list(id).match(),
                     cookie,
                     Instruction.ApplyActions.of(RESULT.on(UNLISTED).set()));
@@ -69,9 +70,9 @@ public final class SourceFilterFlows {
         return RESULT.off(PrefixFlows.LIST_BITS).on(id);
     }
 
-    /** Puts a listener's filter before one of its matches in table 8, and returns the match for the packets that pass. */
+    /** Puts a listener's filter before one of its matches in table 8, and returns the match for the packets that pass. Both flows have the listener's priority. */
     public static Match guard(
-            SourceFilters.Filter filter, ServedListener listener, int priority, Match packets, FlowList flows) {
+            SourceFilters.Filter filter, ServedListener listener, Priority priority, Match packets, FlowList flows) {
         List<Action> actions = new ArrayList<>(List.of(new Action.SetField(Field.REG3, listener.id())));
         filter.allow()
                 .ifPresentOrElse(
@@ -89,7 +90,6 @@ public final class SourceFilterFlows {
                 .map(SourceFilterFlows::lookUp)
                 .orElse(List.of(RESULT.on(UNLISTED).set())));
         flows.add(
-                PipelineTable.LISTENER,
                 priority,
                 packets.with(Field.REG3, 0),
                 cookie(Cookie.Kind.SOURCE_FILTER, listener),
@@ -99,13 +99,12 @@ public final class SourceFilterFlows {
         Match ofListener = Match.of().with(Field.REG3, listener.id());
         if (filter.deny().isPresent()) {
             flows.add(
-                    PipelineTable.SOURCE_FILTER,
-                    200,
+                    SourceFilterPriority.DENIED,
                     RESULT.off(UNLISTED).in(ofListener),
                     cookie(Cookie.Kind.DENIED, listener));
         }
         if (filter.allow().isPresent()) {
-            flows.add(PipelineTable.SOURCE_FILTER, 100, ofListener, cookie(Cookie.Kind.NOT_ALLOWED, listener));
+            flows.add(SourceFilterPriority.NOT_ALLOWED, ofListener, cookie(Cookie.Kind.NOT_ALLOWED, listener));
         }
         return packets.with(Field.REG3, listener.id());
     }

@@ -9,7 +9,6 @@ import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
-import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
@@ -17,6 +16,7 @@ import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.SlotFormula;
 import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.pipeline.fragment.Priorities.FragmentDropPriority;
 import io.quorumlb.ovs.pipeline.ingress.IngressFlows;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
@@ -25,13 +25,20 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.layout.Registers;
 import io.quorumlb.ovs.pipeline.listener.ListenerSelection;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
+import io.quorumlb.ovs.pipeline.priority.ClientHopPriority;
+import io.quorumlb.ovs.pipeline.priority.EgressPriority;
+import io.quorumlb.ovs.pipeline.priority.IngressPriority;
+import io.quorumlb.ovs.pipeline.priority.ReturnEgressPriority;
+import io.quorumlb.ovs.pipeline.priority.SendCopyPriority;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
@@ -80,10 +87,9 @@ public final class FragmentFlows {
                 .forEach(fragments::addListener);
         intent.replication().ifPresent(fragments::addPeers);
         fragments.addExits();
-        flows.addMiss(PipelineTable.FRAGMENT_DROP);
+        flows.addTables(Feature.FRAGMENT);
         for (Cookie.Kind kind : List.of(Cookie.Kind.FRAGMENT, Cookie.Kind.REASSEMBLY_FAILED)) {
-            flows.add(
-                    PipelineTable.FRAGMENT_DROP, 100, Match.of().with(Field.REG13, kind.code()), Cookie.of(kind, 0, 0));
+            flows.add(FragmentDropPriority.COUNT, Match.of().with(Field.REG13, kind.code()), Cookie.of(kind, 0, 0));
         }
     }
 
@@ -94,15 +100,15 @@ public final class FragmentFlows {
                 .filter(port -> !port.shared())
                 .toList();
         Stream.concat(Stream.of(intent.portOf(vip)), dedicated.stream())
-                .forEach(port -> reassemble(935, Headers.to(fragments(port, vip), vip), REQUESTS));
+                .forEach(port ->
+                        reassemble(IngressPriority.REQUEST_FRAGMENT, Headers.to(fragments(port, vip), vip), REQUESTS));
         listener.pools().stream().flatMap(id -> intent.pool(id).stream()).forEach(pool -> {
             if (pool.forwarding() == Forwarding.NAT || pool.forwarding() == Forwarding.SOURCE_NAT) {
                 pool.members().forEach(this::addReplies);
             } else {
                 // These replies are only routed, which needs no ports.
                 dedicated.forEach(port -> flows.add(
-                        PipelineTable.INGRESS,
-                        933,
+                        IngressPriority.ROUTED_FRAGMENT,
                         Headers.from(fragments(port, vip), vip),
                         Cookie.of(Cookie.Kind.DIRECT_REPLY, 0, 0),
                         goTo(PipelineTable.RETURN_EGRESS)));
@@ -113,7 +119,10 @@ public final class FragmentFlows {
     private void addReplies(ServedMember member) {
         SegmentPort segment = intent.segments().get(member.segment());
         if (segment != null) {
-            reassemble(934, Headers.from(fragments(segment.port(), member.address()), member.address()), REPLIES);
+            reassemble(
+                    IngressPriority.REPLY_FRAGMENT,
+                    Headers.from(fragments(segment.port(), member.address()), member.address()),
+                    REPLIES);
         }
     }
 
@@ -125,7 +134,7 @@ public final class FragmentFlows {
         for (IpFamily family : IpFamily.values()) {
             for (Replication.Peer peer : replication.senders()) {
                 reassemble(
-                        936,
+                        IngressPriority.RELAYED_FRAGMENT,
                         Headers.ip(family)
                                 .with(Field.IP_FRAG, LATER_FRAGMENT)
                                 .with(Field.IN_PORT, peer.port())
@@ -135,8 +144,7 @@ public final class FragmentFlows {
             }
             if (!replication.receivers().isEmpty()) {
                 intercept(
-                        PipelineTable.SEND_COPY,
-                        107,
+                        SendCopyPriority.REASSEMBLED,
                         Headers.transport(family, Protocol.UDP),
                         new ActionList(IntStream.range(0, LABEL_WORDS.size())
                                         .<Action>mapToObj(word -> new Action.Move(
@@ -152,9 +160,8 @@ public final class FragmentFlows {
         }
     }
 
-    private void reassemble(int priority, Match match, Meter meter) {
+    private void reassemble(Priority priority, Match match, Meter meter) {
         flows.add(
-                PipelineTable.INGRESS,
                 priority,
                 match,
                 Cookie.of(Cookie.Kind.REASSEMBLE, 0, meter.id()),
@@ -162,18 +169,17 @@ public final class FragmentFlows {
     }
 
     private void addExits() {
-        for (PipelineTable table :
-                List.of(PipelineTable.EGRESS, PipelineTable.RETURN_EGRESS, PipelineTable.CLIENT_HOP)) {
-            intercept(table, 300, Match.of(), TO_CONTROLLER);
+        for (Priority exit :
+                List.of(EgressPriority.REASSEMBLED, ReturnEgressPriority.REASSEMBLED, ClientHopPriority.REASSEMBLED)) {
+            intercept(exit, Match.of(), TO_CONTROLLER);
         }
     }
 
-    private void intercept(PipelineTable table, int priority, Match packets, Action action) {
+    private void intercept(Priority priority, Match packets, Action action) {
         flows.add(
-                table,
                 priority,
                 REASSEMBLED.in(packets),
-                Cookie.of(Cookie.Kind.REFRAGMENT, 0, table.id()),
+                Cookie.of(Cookie.Kind.REFRAGMENT, 0, priority.table().id()),
                 Instruction.ApplyActions.of(action));
     }
 
@@ -240,10 +246,7 @@ public final class FragmentFlows {
     /** Returns true if the switch has dropped fragments for a VIP since its flows were installed. */
     public static boolean hasDropped(SwitchIntent intent, SwitchSnapshot snapshot, IpAddress vip) {
         InstalledFlow drop = snapshot.shared()
-                .get(new FlowKey(
-                        PipelineTable.INGRESS.id(),
-                        IngressFlows.FRAGMENT,
-                        Headers.to(fragments(intent.portOf(vip), vip), vip)));
+                .get(IngressPriority.FRAGMENT_DROP.key(Headers.to(fragments(intent.portOf(vip), vip), vip)));
         return drop != null && drop.packets() > 0;
     }
 }

@@ -17,9 +17,11 @@ import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.IngressPriority;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -31,14 +33,6 @@ import java.util.TreeSet;
  * it has not learned, and every node would forward its copy.
  */
 public final class IngressFlows {
-    private static final int LOCAL = 1000;
-    public static final int FRAGMENT = 930;
-    private static final int ICMP = 920;
-    private static final int GATEWAY = 910;
-    private static final int VIP = 900;
-    private static final int REPLY = 800;
-    private static final int NOT_OURS = 10;
-
     private static final long COOKIE = Cookie.of(Cookie.Kind.INGRESS, 0, 0);
 
     private final DatapathType datapath;
@@ -50,6 +44,7 @@ public final class IngressFlows {
     }
 
     public static void add(SwitchIntent intent, FlowList flows) {
+        flows.addTables(Feature.INGRESS);
         var ingress = new IngressFlows(intent.datapath(), flows);
         Port uplink = intent.uplink();
         ingress.addLocal(uplink);
@@ -106,7 +101,7 @@ public final class IngressFlows {
     }
 
     private void output(Match match, int port) {
-        flows.add(PipelineTable.INGRESS, LOCAL, match, COOKIE, Instruction.ApplyActions.of(new Action.Output(port)));
+        flows.add(IngressPriority.LOCAL, match, COOKIE, Instruction.ApplyActions.of(new Action.Output(port)));
     }
 
     /** Matches packets that arrive on the port and are addressed to the node's MAC address. */
@@ -122,18 +117,16 @@ public final class IngressFlows {
         // ICMP never goes to a member untranslated, whatever the listeners match: the member would not recognise the
         // quoted packet.
         flows.add(
-                PipelineTable.INGRESS,
-                ICMP,
+                IngressPriority.VIP_ICMP,
                 Headers.to(icmpToNode(port, vip.family()), vip),
                 COOKIE,
                 goTo(PipelineTable.ECHO));
-        flows.add(PipelineTable.INGRESS, VIP, toVip, COOKIE, goTo(PipelineTable.LISTENER));
+        flows.add(IngressPriority.VIP, toVip, COOKIE, goTo(PipelineTable.LISTENER));
     }
 
     /** Returns true for the flow that passes a VIP's packets to its listeners. */
     public static boolean accepts(Flow flow, IpAddress vip) {
-        return flow.key().table() == PipelineTable.INGRESS.id()
-                && flow.key().priority() == VIP
+        return IngressPriority.VIP.contains(flow.key())
                 && flow.key().match().terms().contains(Headers.term(Headers.destination(vip.family()), vip));
     }
 
@@ -145,7 +138,7 @@ public final class IngressFlows {
 
     /** Rewriting an address corrupts the payload of non-first fragments. */
     private void dropFragments(Match match) {
-        flows.add(PipelineTable.INGRESS, FRAGMENT, Headers.fragment(match), Cookie.of(Cookie.Kind.FRAGMENT, 0, 0));
+        flows.add(IngressPriority.FRAGMENT_DROP, Headers.fragment(match), Cookie.of(Cookie.Kind.FRAGMENT, 0, 0));
     }
 
     private void addSegment(SegmentPort segment) {
@@ -171,15 +164,14 @@ public final class IngressFlows {
         });
         for (IpFamily family : IpFamily.values()) {
             dropFragments(toNode(port, family));
-            flows.add(PipelineTable.INGRESS, REPLY, toNode(port, family), COOKIE, goTo(PipelineTable.UN_DNAT));
+            flows.add(IngressPriority.REPLY, toNode(port, family), COOKIE, goTo(PipelineTable.UN_DNAT));
         }
     }
 
     /** Traffic to a gateway address is not a reply, but the reply flow of an all-protocols listener would match it. */
     private void dropOtherTraffic(Port port, IpAddress gateway) {
         flows.add(
-                PipelineTable.INGRESS,
-                GATEWAY,
+                IngressPriority.GATEWAY_DROP,
                 Headers.to(toNode(port, gateway.family()), gateway),
                 Cookie.of(Cookie.Kind.NOT_OURS, 0, 0));
     }
@@ -187,9 +179,9 @@ public final class IngressFlows {
     /** Counts stray ARP and IP packets separately from other protocols, which the table miss counts. */
     private void dropUnrelated() {
         long cookie = Cookie.of(Cookie.Kind.NOT_OURS, 0, 0);
-        flows.add(PipelineTable.INGRESS, NOT_OURS, Headers.arp(), cookie);
+        flows.add(IngressPriority.NOT_OURS, Headers.arp(), cookie);
         for (IpFamily family : IpFamily.values()) {
-            flows.add(PipelineTable.INGRESS, NOT_OURS, Headers.ip(family), cookie);
+            flows.add(IngressPriority.NOT_OURS, Headers.ip(family), cookie);
         }
     }
 }

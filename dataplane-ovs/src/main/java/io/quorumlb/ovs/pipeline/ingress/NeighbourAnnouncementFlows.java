@@ -12,8 +12,8 @@ import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
-import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.IngressPriority;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -24,7 +24,6 @@ import java.util.TreeSet;
  * Announcements for other addresses are dropped.
  */
 public final class NeighbourAnnouncementFlows {
-    private static final int PRIORITY = 980;
     private static final long COOKIE = Cookie.of(Cookie.Kind.INGRESS, 0, 0);
 
     private NeighbourAnnouncementFlows() {}
@@ -51,8 +50,7 @@ public final class NeighbourAnnouncementFlows {
         }
         for (IpAddress address : addresses) {
             flows.add(
-                    PipelineTable.INGRESS,
-                    PRIORITY,
+                    IngressPriority.NEIGHBOUR_ANNOUNCEMENT,
                     announcementMatch(port, address),
                     COOKIE,
                     Instruction.ApplyActions.of(

@@ -12,12 +12,16 @@ import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
+import io.quorumlb.ovs.pipeline.ingress.Priorities.AdvertisementPriority;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
-import io.quorumlb.ovs.pipeline.layout.TrafficPriority;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.EchoPriority;
+import io.quorumlb.ovs.pipeline.priority.IngressPriority;
+import io.quorumlb.ovs.pipeline.priority.UnDnatPriority;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -26,12 +30,6 @@ import java.util.stream.IntStream;
  * gateway addresses. Each rewrites the request into the reply and sends it back out of the input port.
  */
 public final class ResponderFlows {
-    private static final int DUPLICATE_ADDRESS_DETECTION = 991;
-    private static final int NEIGHBOUR = 990;
-    private static final int ECHO = 950;
-    private static final int ALWAYS = 100;
-    private static final int OTHERS = 10;
-
     /** An ICMP error quotes as much as fits into the minimum MTU (RFC 4443, 2.4). */
     public static final int ERROR_BYTES = 1500;
 
@@ -98,12 +96,12 @@ public final class ResponderFlows {
 
     /** Adds the flow that passes echo requests for an address to the echo responder. */
     static void addEchoRequest(Port port, IpAddress address, FlowList flows) {
-        flows.add(PipelineTable.INGRESS, ECHO, echoRequest(port, address), ECHO_COOKIE, goTo(PipelineTable.ECHO));
+        flows.add(IngressPriority.ECHO_REQUEST, echoRequest(port, address), ECHO_COOKIE, goTo(PipelineTable.ECHO));
     }
 
     /** Drops echo requests for a VIP that another node owns. Other ICMP to the VIP still reaches table 30. */
     static void dropEchoRequest(Port port, IpAddress vip, FlowList flows) {
-        flows.add(PipelineTable.INGRESS, ECHO, echoRequest(port, vip), Cookie.of(Cookie.Kind.NOT_OURS, 0, 0));
+        flows.add(IngressPriority.ECHO_REQUEST, echoRequest(port, vip), Cookie.of(Cookie.Kind.NOT_OURS, 0, 0));
     }
 
     /** Matches echo requests on any port. */
@@ -122,8 +120,7 @@ public final class ResponderFlows {
     static void arp(Port port, Ipv4Address address, FlowList flows) {
         long mac = port.mac().value();
         flows.add(
-                PipelineTable.INGRESS,
-                NEIGHBOUR,
+                IngressPriority.NEIGHBOUR_REQUEST,
                 Headers.arp()
                         .with(Field.IN_PORT, port.number())
                         .with(Field.ARP_OP, ARP_REQUEST)
@@ -177,8 +174,7 @@ public final class ResponderFlows {
         Match solicitation = solicitation(port, address);
         Action ownMac = new Action.SetField(Field.ETH_SRC, port.mac().value());
         flows.add(
-                PipelineTable.INGRESS,
-                NEIGHBOUR,
+                IngressPriority.NEIGHBOUR_REQUEST,
                 solicitation,
                 COOKIE,
                 Instruction.ApplyActions.of(
@@ -192,8 +188,7 @@ public final class ResponderFlows {
                 goTo(PipelineTable.ADVERTISEMENT));
         // Duplicate address detection: the advertisement goes to all nodes (RFC 4862, 5.4.4).
         flows.add(
-                PipelineTable.INGRESS,
-                DUPLICATE_ADDRESS_DETECTION,
+                IngressPriority.DUPLICATE_ADDRESS_DETECTION,
                 Headers.from(solicitation, UNSPECIFIED),
                 COOKIE,
                 Instruction.ApplyActions.of(
@@ -209,8 +204,7 @@ public final class ResponderFlows {
     /** The kernel datapath cannot write the flags of an advertisement. */
     private static void addSolicitationToController(Port port, Ipv6Address address, FlowList flows) {
         flows.add(
-                PipelineTable.INGRESS,
-                NEIGHBOUR,
+                IngressPriority.NEIGHBOUR_REQUEST,
                 solicitation(port, address),
                 Cookie.of(Cookie.Kind.SOLICITATION, 0, 0),
                 Instruction.ApplyActions.of(
@@ -221,24 +215,22 @@ public final class ResponderFlows {
     public static void addShared(FlowList flows) {
         for (IpFamily family : IpFamily.values()) {
             addEcho(family, flows);
-            addIcmpErrors(PipelineTable.ECHO, ALWAYS, Cookie.Kind.ICMP_ERROR, family, flows);
-            addIcmpErrors(PipelineTable.UN_DNAT, TrafficPriority.ERROR, Cookie.Kind.ICMP_ERROR, family, flows);
-            flows.add(PipelineTable.ECHO, OTHERS, Headers.icmp(family), Cookie.of(Cookie.Kind.ICMP, 0, 0));
+            addIcmpErrors(EchoPriority.ICMP_ERROR, Cookie.Kind.ICMP_ERROR, family, flows);
+            addIcmpErrors(UnDnatPriority.ICMP_ERROR, Cookie.Kind.ICMP_ERROR, family, flows);
+            flows.add(EchoPriority.OTHER, Headers.icmp(family), Cookie.of(Cookie.Kind.ICMP, 0, 0));
         }
         // Needs its own table: only a flow that matches advertisements may set the target link-layer address.
         flows.add(
-                PipelineTable.ADVERTISEMENT,
-                ALWAYS,
+                AdvertisementPriority.ADVERTISEMENT,
                 Headers.icmp(IpFamily.IPV6).with(Field.ICMPV6_TYPE, ND_NEIGHBOR_ADVERT),
                 COOKIE,
                 Instruction.ApplyActions.of(new Action.Move(Field.ETH_SRC, Field.ND_TLL), new Action.InPort()));
     }
 
     /** Errors go to the controller because the switch cannot parse the quoted packet. */
-    public static void addIcmpErrors(
-            PipelineTable table, int priority, Cookie.Kind kind, IpFamily family, FlowList flows) {
+    public static void addIcmpErrors(Priority priority, Cookie.Kind kind, IpFamily family, FlowList flows) {
         for (Match error : errors(family)) {
-            flows.add(table, priority, error, Cookie.of(kind, 0, 0), new Instruction.ApplyActions(errorToController()));
+            flows.add(priority, error, Cookie.of(kind, 0, 0), new Instruction.ApplyActions(errorToController()));
         }
     }
 
@@ -262,8 +254,7 @@ public final class ResponderFlows {
         Field source = Headers.source(family);
         Field destination = Headers.destination(family);
         flows.add(
-                PipelineTable.ECHO,
-                ALWAYS,
+                EchoPriority.ECHO_REQUEST,
                 Headers.icmp(family).with(icmpType(family), echoRequest(family)).with(icmpCode(family), 0),
                 ECHO_COOKIE,
                 Instruction.ApplyActions.of(

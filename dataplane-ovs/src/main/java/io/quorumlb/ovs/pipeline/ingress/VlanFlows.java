@@ -8,15 +8,13 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.priority.IngressPriority;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** Table 0: treats a frame with an 802.1p priority tag (VLAN 0) as untagged, and drops the frames of real VLANs. */
 public final class VlanFlows {
-    /** Above all other flows of the table. */
-    private static final int TAGGED = 2000;
-
     private static final int OFPVID_PRESENT = 0x1000;
 
     private VlanFlows() {}
@@ -31,14 +29,12 @@ public final class VlanFlows {
         for (int port : ports) {
             Match frames = Match.of().with(Field.IN_PORT, port);
             flows.add(
-                    PipelineTable.INGRESS,
-                    TAGGED + 1,
+                    IngressPriority.PRIORITY_TAG,
                     frames.with(Field.VLAN_VID, OFPVID_PRESENT),
                     Cookie.of(Cookie.Kind.INGRESS, 0, 0),
                     Instruction.ApplyActions.of(new Action.PopVlan(), new Action.Resubmit(PipelineTable.INGRESS.id())));
             flows.add(
-                    PipelineTable.INGRESS,
-                    TAGGED,
+                    IngressPriority.OTHER_VLAN,
                     frames.with(Field.VLAN_VID, OFPVID_PRESENT, OFPVID_PRESENT),
                     Cookie.of(Cookie.Kind.NOT_OURS, 0, 0));
         }

@@ -31,8 +31,8 @@ public final class FlowList {
      * @throws IllegalArgumentException if a flow with the same key has different instructions, so that one would be
      *     lost
      */
-    public void add(PipelineTable table, int priority, Match match, long cookie, Instruction... instructions) {
-        add(new Flow(new FlowKey(table.id(), priority, match), cookie, List.of(instructions)));
+    public void add(Priority priority, Match match, long cookie, Instruction... instructions) {
+        add(new Flow(priority.key(match), cookie, List.of(instructions)));
     }
 
     public void add(Flow flow) {
@@ -45,9 +45,13 @@ public final class FlowList {
         }
     }
 
-    /** Adds a table's miss flow, which drops and counts. */
-    public void addMiss(PipelineTable table) {
-        add(table, 0, Match.of(), Cookie.of(Cookie.Kind.MISS, 0, table.id()));
+    /** Brings a feature's tables into use by adding their miss flows. Only the feature itself calls this. */
+    public void addTables(Feature owner) {
+        for (PipelineTable table : PipelineTable.values()) {
+            if (table.owner() == owner && table.countsMisses()) {
+                add(new Flow(table.missKey(), Cookie.of(Cookie.Kind.MISS, 0, table.id()), List.of()));
+            }
+        }
     }
 
     /** Sets the slot flows of a pool. */

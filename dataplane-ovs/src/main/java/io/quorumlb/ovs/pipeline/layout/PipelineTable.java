@@ -3,171 +3,192 @@ package io.quorumlb.ovs.pipeline.layout;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.PrefixFlows;
 
 /**
- * The tables of the pipeline. Packets only move to higher numbers. {@code docs/internals/pipeline/} describes each
+ * The tables of the pipeline and their owners. Packets only move to higher numbers. {@code docs/internals/pipeline/} describes each
  * table.
  */
 public enum PipelineTable {
     /**
      * Classifies packets by port and destination, responds to ARP and starts the response to neighbour solicitations.
      */
-    INGRESS(0),
+    INGRESS(0, Feature.INGRESS),
     /** Accepts a claim to a VIP only from another node's MAC address. */
-    CLAIM_SENDER(1),
+    CLAIM_SENDER(1, Feature.CLAIM),
     /** Accepts a claim only if its ownership revision is higher than this node's. */
-    CLAIM_REVISION(2),
+    CLAIM_REVISION(2, Feature.CLAIM),
     /** Stops responding for the claimed VIP. */
-    YIELD(3),
+    YIELD(3, Feature.CLAIM),
     /** Finds the listener. */
-    LISTENER(8),
+    LISTENER(8, Feature.LISTENER),
     /** Limits a listener's new connections per second. */
-    CONNECTION_RATE(9),
+    CONNECTION_RATE(9, Feature.ADMISSION),
     /** Hashes addresses, protocol and ports to a slot. */
-    SLOT_FUNCTION(10),
+    SLOT_FUNCTION(10, Feature.SLOT),
     /** Finds the member that owns the slot. */
-    SLOTS(11),
+    SLOTS(11, Feature.SLOT),
     /** Unused. Slot flows that a release of feature level 1 left in the switch may lead here. */
-    HANDOVER(12),
+    HANDOVER(12, Feature.SLOT),
     /** Writes the member's address and port. */
-    MEMBER(13),
+    MEMBER(13, Feature.NAT),
     /** Records a connection's VIP when listeners share a member port. */
-    ASKED_VIP(14),
+    ASKED_VIP(14, Feature.SHARED_PORT),
     /** Writes the VIP and its port into a reply. */
-    UN_DNAT(15),
+    UN_DNAT(15, Feature.NAT),
     /** Writes the VIP and its port into a reply from a shared member port. */
-    ANSWERING_VIP(16),
+    ANSWERING_VIP(16, Feature.SHARED_PORT),
     /** Decrements the TTL. */
-    TTL(20),
+    TTL(20, Feature.EGRESS),
     /** Writes MAC addresses and sends to the member. */
-    EGRESS(21),
+    EGRESS(21, Feature.EGRESS),
     /** Writes MAC addresses and sends the reply to the router. */
-    RETURN_EGRESS(25),
+    RETURN_EGRESS(25, Feature.EGRESS),
     /** Responds to echo requests. */
-    ECHO(30),
+    ECHO(30, Feature.INGRESS),
     /** Completes the response to a neighbour solicitation. */
-    ADVERTISEMENT(33),
+    ADVERTISEMENT(33, Feature.INGRESS),
     /** Reports the slot of a probe packet to the controller. */
-    FINGERPRINT(40),
+    FINGERPRINT(40, Feature.SLOT),
     /** Source NAT: separates known connections from unknown ones. */
-    CONNECTION(50),
+    CONNECTION(50, Feature.SOURCE_NAT),
     /** Source NAT: chooses between the NAT entries and the entry in the connection table. */
-    STORED_CONNECTION(51),
+    STORED_CONNECTION(51, Feature.SOURCE_NAT),
     /** Source NAT: handles a packet without a usable entry in the connection table. */
-    UNKNOWN_CONNECTION(52),
+    UNKNOWN_CONNECTION(52, Feature.SOURCE_NAT),
     /** Source NAT: marks an entry as carried, or closes it. */
-    UPKEEP(53),
+    UPKEEP(53, Feature.SOURCE_NAT),
     /** Source NAT: sends a first packet on to the slot function. */
-    NEW_CONNECTION(54),
+    NEW_CONNECTION(54, Feature.SOURCE_NAT),
     /** Source NAT: counts the connections of draining members. */
-    DRAIN(55),
+    DRAIN(55, Feature.SOURCE_NAT),
     /** Source NAT: translates the destination of a known connection, or releases it. */
-    KNOWN_MEMBER(56),
+    KNOWN_MEMBER(56, Feature.SOURCE_NAT),
     /** Source NAT: reports the member side of a released connection. */
-    RELEASE(57),
+    RELEASE(57, Feature.SOURCE_NAT),
     /** Source NAT: translates the source. */
-    SOURCE(58),
+    SOURCE(58, Feature.SOURCE_NAT),
     /** Source NAT: detects port exhaustion on the kernel datapath. */
-    PORT_CHECK(59),
+    PORT_CHECK(59, Feature.SOURCE_NAT),
     /** Source NAT: passes only translated packets. */
-    TRANSLATED(60),
+    TRANSLATED(60, Feature.SOURCE_NAT),
     /** Source NAT: puts a new translation into a label, and undoes it. */
-    NEW_LABEL(61),
+    NEW_LABEL(61, Feature.SOURCE_NAT),
     /** Source NAT: passes replies of known connections to the client side. */
-    MEMBER_REPLY(62),
+    MEMBER_REPLY(62, Feature.SOURCE_NAT),
     /** Source NAT: counts replies. */
-    CLIENT_REPLY(63),
+    CLIENT_REPLY(63, Feature.SOURCE_NAT),
     /** Source NAT: sends a reply to the client or its router. */
-    CLIENT_HOP(64),
+    CLIENT_HOP(64, Feature.SOURCE_NAT),
     /** Source NAT: finds a reply's client, and keeps the entry alive. */
-    REPLY_UPKEEP(65),
+    REPLY_UPKEEP(65, Feature.SOURCE_NAT),
     /** Source NAT: closes the entry of a connection that the member has reset. */
-    MEMBER_RESET(66),
+    MEMBER_RESET(66, Feature.SOURCE_NAT),
     /** Source NAT: reports the entry that an ICMP error from a client's side concerns. */
-    CLIENT_ERROR(67),
+    CLIENT_ERROR(67, Feature.SOURCE_NAT),
     /** Passes the replies to probes of a VIP to the host. */
-    PROBE_REPLY(70),
+    PROBE_REPLY(70, Feature.DIRECT),
     /** Decides whether a packet needs the connection table. */
-    ROUTE(79),
+    ROUTE(79, Feature.TRACKING),
     /** Prepares the label of a new entry. */
-    POOL(80),
+    POOL(80, Feature.TRACKING),
     /** Looks the packet up in the connection table. */
-    LOOKUP(81),
+    LOOKUP(81, Feature.TRACKING),
     /** Loads a valid entry. */
-    ENTRY(82),
+    ENTRY(82, Feature.TRACKING),
     /** Chooses the member and the change of the entry. */
-    DECISION(83),
+    DECISION(83, Feature.TRACKING),
     /** Compares the member with the slot's owner. */
-    COMPARISON(84),
+    COMPARISON(84, Feature.TRACKING),
     /** Counts the packets for other members than the owner, and releases those of lost members. */
-    DIVERSION(85),
+    DIVERSION(85, Feature.TRACKING),
     /** Subroutine: changes the entry, its reply entry and the peers' copies. */
-    WRITE(86),
+    WRITE(86, Feature.TRACKING),
     /** Subroutine: commits one conntrack entry. */
-    STORE(87),
+    STORE(87, Feature.TRACKING),
     /** Subroutine: derives the entry for replies, where a forwarding mode needs one. */
-    REPLY_ENTRY(88),
+    REPLY_ENTRY(88, Feature.TRACKING),
     /** Subroutine: sends a copy to the peers. */
-    SEND_COPY(89),
+    SEND_COPY(89, Feature.TRACKING),
     /** Unpacks a peer's copy and looks it up. */
-    RECEIVE_COPY(90),
+    RECEIVE_COPY(90, Feature.TRACKING),
     /** Applies a copy to the connection table. */
-    APPLY_COPY(91),
+    APPLY_COPY(91, Feature.TRACKING),
     /** Source NAT: writes the entry of a new translation. */
-    NEW_ENTRY(92),
+    NEW_ENTRY(92, Feature.SOURCE_NAT),
     /** Source NAT: accepts an entry whose source address exists. */
-    STORED_SOURCE(93),
+    STORED_SOURCE(93, Feature.SOURCE_NAT),
     /** Source NAT: accepts an entry whose member keeps its connections. */
-    STORED_MEMBER(94),
+    STORED_MEMBER(94, Feature.SOURCE_NAT),
     /** Source NAT: writes an entry's member and ports into the packet. */
-    COPY_DESTINATION(95),
+    COPY_DESTINATION(95, Feature.SOURCE_NAT),
     /** Source NAT: writes an entry's source address into the packet. */
-    COPY_SOURCE(96),
+    COPY_SOURCE(96, Feature.SOURCE_NAT),
     /** Source NAT: forwards a rewritten request, or turns it into the key of its reply entry. */
-    COPY_TRANSLATED(97),
+    COPY_TRANSLATED(97, Feature.SOURCE_NAT),
     /** Source NAT: stores a reply entry, which also reserves its source port. */
-    COPY_RESERVATION(98),
+    COPY_RESERVATION(98, Feature.SOURCE_NAT),
     /** Source NAT: finds the port towards the client of a rewritten reply. */
-    COPY_REPLY(99),
+    COPY_REPLY(99, Feature.SOURCE_NAT),
     /** Reports the member of an ICMP error's connection to the controller. */
-    ERROR_MEMBER(100),
+    ERROR_MEMBER(100, Feature.TRACKING),
     /** Subroutine: writes the reply entry of a connection to a shared member port. */
-    REPLY_STORE(101),
+    REPLY_STORE(101, Feature.SHARED_PORT),
     /** Subroutine: closes the entry of an earlier connection between the same client port and member port. */
-    SUPERSEDE(102),
+    SUPERSEDE(102, Feature.SHARED_PORT),
     /** Finds the listener of a reply from a shared member port. */
-    REPLY_LISTENER(103),
+    REPLY_LISTENER(103, Feature.SHARED_PORT),
     /** Decides whether an ACK without an entry, to a shared member port, gets one. */
-    ADOPTION(104),
+    ADOPTION(104, Feature.SHARED_PORT),
     /** Subroutine: chooses between a client's recorded member and the slot's owner. */
-    CLIENT_CHOICE(105),
+    CLIENT_CHOICE(105, Feature.AFFINITY),
     /** Subroutine: loads a client's recorded member. The switch learns all of its flows. */
-    CLIENTS(FlowKey.CLIENT_TABLE),
+    CLIENTS(FlowKey.CLIENT_TABLE, Feature.AFFINITY),
     /** Subroutine: records a client's member. */
-    CLIENT_RECORD(107),
+    CLIENT_RECORD(107, Feature.AFFINITY),
     /** Subroutine: copies a client entry to the peers. */
-    CLIENT_COPY(108),
+    CLIENT_COPY(108, Feature.AFFINITY),
     /** Passes or drops a packet by the results of its listener's allow and deny lists. */
-    SOURCE_FILTER(120),
+    SOURCE_FILTER(120, Feature.FILTER),
     /** Subroutine: looks the source address up in a prefix list. */
-    PREFIXES(PrefixFlows.TABLE),
+    PREFIXES(PrefixFlows.TABLE, Feature.FILTER),
     /** Counts the fragmented packets that the controller drops. */
-    FRAGMENT_DROP(122),
+    FRAGMENT_DROP(122, Feature.FRAGMENT),
     /** Sends a packet into its tunnel, unless it is too big. */
-    TUNNEL(130),
+    TUNNEL(130, Feature.TUNNEL),
     /** Shows which generation the switch holds; no packet reaches it. */
-    MARKER(250);
+    MARKER(250, Feature.SLOT);
 
     private final int id;
+    private final Feature owner;
 
-    PipelineTable(int id) {
+    PipelineTable(int id, Feature owner) {
         this.id = id;
+        this.owner = owner;
     }
 
     /** Returns the OpenFlow table number. */
     public int id() {
         return id;
+    }
+
+    /** Returns the feature that owns the table. */
+    public Feature owner() {
+        return owner;
+    }
+
+    /** Returns the key of the flow that drops and counts the packets which no other flow matches. */
+    public FlowKey missKey() {
+        return new FlowKey(id, 0, Match.of());
+    }
+
+    /**
+     * Returns true if the table has a miss flow. A miss is normal among the client entries, and no packet reaches the
+     * marker.
+     */
+    boolean countsMisses() {
+        return this != CLIENTS && this != MARKER;
     }
 
     /** Returns the instruction that continues in a table with a higher number. */

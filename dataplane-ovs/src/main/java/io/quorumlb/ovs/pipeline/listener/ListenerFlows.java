@@ -24,9 +24,11 @@ import io.quorumlb.ovs.pipeline.filter.SourceFilterFlows;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
-import io.quorumlb.ovs.pipeline.layout.TrafficPriority;
+import io.quorumlb.ovs.pipeline.layout.Priority;
+import io.quorumlb.ovs.pipeline.listener.Priorities.ListenerPriority;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.PortBlocks;
 import io.quorumlb.ovs.pipeline.sharedport.SharedPortTrackingFlows;
@@ -41,37 +43,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.ObjIntConsumer;
+import java.util.function.BiConsumer;
 
 /**
  * Table 8: selects the listener for a packet. The most specific listener wins: a single port, then ranges from the
  * innermost outwards, then all ports of a protocol, then all protocols.
  */
 public final class ListenerFlows {
-    private static final int UNKNOWN_PORT = 10;
-
     private ListenerFlows() {}
 
     public static void add(SwitchIntent intent, FlowList flows) {
+        flows.addTables(Feature.LISTENER);
         SortedMap<Integer, Integer> depths = depths(intent.listeners());
         intent.listeners().forEach(listener -> add(intent, listener, depths, flows));
-        if (intent.listeners().stream().anyMatch(listener -> listener.connectionRate() > 0)) {
-            flows.addMiss(PipelineTable.CONNECTION_RATE);
-        }
+        ConnectionRateFlows.addShared(intent, flows);
         for (IpFamily family : IpFamily.values()) {
             for (Protocol transport : Protocol.values()) {
                 // Port 0 means that the packet was truncated before its ports.
                 flows.add(
-                        PipelineTable.LISTENER,
-                        TrafficPriority.MALFORMED,
+                        ListenerPriority.MALFORMED,
                         Headers.transport(family, transport).with(Headers.destinationPort(transport), 0),
                         Cookie.of(Cookie.Kind.MALFORMED, 0, 0));
             }
-            flows.add(
-                    PipelineTable.LISTENER,
-                    UNKNOWN_PORT,
-                    Headers.ip(family),
-                    Cookie.of(Cookie.Kind.UNKNOWN_PORT, 0, 0));
+            flows.add(ListenerPriority.UNKNOWN_PORT, Headers.ip(family), Cookie.of(Cookie.Kind.UNKNOWN_PORT, 0, 0));
         }
     }
 
@@ -90,7 +84,6 @@ public final class ListenerFlows {
                 listener,
                 depths.getOrDefault(listener.id(), 0),
                 (match, priority) -> flows.add(
-                        PipelineTable.LISTENER,
                         priority,
                         intent.filters()
                                 .of(listener)
@@ -138,21 +131,32 @@ public final class ListenerFlows {
     }
 
     /** Visits the matches for a listener's packets, with their priority. */
-    private static void forEachMatch(ServedListener listener, int depth, ObjIntConsumer<Match> action) {
+    private static void forEachMatch(ServedListener listener, int depth, BiConsumer<Match, Priority> action) {
         IpAddress vip = listener.vip();
         IpFamily family = vip.family();
         switch (listener.traffic()) {
             case Traffic.Ports(Protocol transport, PortRange(int first, int last), var _) -> {
-                int priority = first == last ? TrafficPriority.SINGLE : TrafficPriority.range(depth);
+                Priority priority = first == last ? ListenerPriority.SINGLE_PORT : rangePriority(depth);
                 Match toVip = Headers.to(Headers.transport(family, transport), vip);
                 for (PortBlocks.Block block : PortBlocks.of(first, last)) {
                     action.accept(toVip.with(Headers.destinationPort(transport), block.port(), block.mask()), priority);
                 }
             }
             case Traffic.AllPorts(Protocol transport) ->
-                action.accept(Headers.to(Headers.transport(family, transport), vip), TrafficPriority.ALL_PORTS);
-            case Traffic.Everything() -> action.accept(Headers.to(Headers.ip(family), vip), TrafficPriority.EVERYTHING);
+                action.accept(Headers.to(Headers.transport(family, transport), vip), ListenerPriority.ALL_PORTS);
+            case Traffic.Everything() ->
+                action.accept(Headers.to(Headers.ip(family), vip), ListenerPriority.ALL_PROTOCOLS);
         }
+    }
+
+    /** Returns the priority of a port range that lies within {@code depth} others. */
+    private static Priority rangePriority(int depth) {
+        int limit = ListenerPriority.PORT_RANGE.levels() - 1;
+        if (depth > limit) {
+            throw new IllegalArgumentException(
+                    "a port range is nested in %d others, the limit is %d".formatted(depth, limit));
+        }
+        return ListenerPriority.PORT_RANGE.plus(depth);
     }
 
     /** A rejected client opens no connection, so it does not count against the listener's rate. */

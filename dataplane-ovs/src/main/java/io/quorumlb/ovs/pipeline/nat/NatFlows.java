@@ -10,10 +10,10 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
-import io.quorumlb.ovs.pipeline.layout.PipelineTable;
-import io.quorumlb.ovs.pipeline.layout.TrafficPriority;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.UnDnatPriority;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -32,11 +32,11 @@ public final class NatFlows {
 
     /** Adds the flows that drop replies without ports. */
     public void addShared() {
+        flows.addTables(Feature.NAT);
         for (IpFamily family : IpFamily.values()) {
             for (Protocol transport : Protocol.values()) {
                 flows.add(
-                        PipelineTable.UN_DNAT,
-                        TrafficPriority.MALFORMED,
+                        UnDnatPriority.MALFORMED,
                         Headers.transport(family, transport).with(Headers.sourcePort(transport), 0),
                         Cookie.of(Cookie.Kind.MALFORMED, 0, 0));
             }

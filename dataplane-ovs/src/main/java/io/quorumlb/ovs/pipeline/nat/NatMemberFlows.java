@@ -18,9 +18,12 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
-import io.quorumlb.ovs.pipeline.layout.TrafficPriority;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.PortBlocks;
+import io.quorumlb.ovs.pipeline.priority.AnsweringVipPriority;
+import io.quorumlb.ovs.pipeline.priority.MemberPriority;
+import io.quorumlb.ovs.pipeline.priority.UnDnatPriority;
 import io.quorumlb.ovs.pipeline.sharedport.ReplyEntryFlows;
 import io.quorumlb.ovs.pipeline.sharedport.ReplyListenerFlows;
 import java.util.List;
@@ -31,8 +34,6 @@ import java.util.Optional;
  * the VIP. Ports are translated only for single-port listeners.
  */
 final class NatMemberFlows {
-    private static final int MEMBER = 100;
-
     private final ServedListener listener;
     private final int poolId;
     private final ServedMember member;
@@ -103,7 +104,7 @@ final class NatMemberFlows {
             case Traffic.Ports(Protocol transport, PortRange(int first, int last), var _)
             when first == last ->
                 addReply(
-                        TrafficPriority.SINGLE,
+                        UnDnatPriority.SINGLE_PORT,
                         Headers.transport(family, transport)
                                 .with(Headers.sourcePort(transport), listener.memberPort(member)),
                         fromVip,
@@ -111,15 +112,15 @@ final class NatMemberFlows {
             case Traffic.Ports(Protocol transport, PortRange(int first, int last), var _) -> {
                 for (PortBlocks.Block block : PortBlocks.of(first, last)) {
                     addReply(
-                            TrafficPriority.RANGE,
+                            UnDnatPriority.PORT_RANGE,
                             Headers.transport(family, transport)
                                     .with(Headers.sourcePort(transport), block.port(), block.mask()),
                             fromVip);
                 }
             }
             case Traffic.AllPorts(Protocol transport) ->
-                addReply(TrafficPriority.ALL_PORTS, Headers.transport(family, transport), fromVip);
-            case Traffic.Everything() -> addReply(TrafficPriority.EVERYTHING, Headers.ip(family), fromVip);
+                addReply(UnDnatPriority.ALL_PORTS, Headers.transport(family, transport), fromVip);
+            case Traffic.Everything() -> addReply(UnDnatPriority.ALL_PROTOCOLS, Headers.ip(family), fromVip);
         }
     }
 
@@ -130,8 +131,7 @@ final class NatMemberFlows {
             ReplyEntryFlows.add(listener, poolId, member.id(), match, all, shared.others(listener), flows);
         }
         flows.add(
-                PipelineTable.MEMBER,
-                MEMBER,
+                MemberPriority.MEMBER,
                 match.with(Field.REG3, listener.id()).with(Field.REG2, member.id()),
                 Cookie.of(Cookie.Kind.MEMBER, poolId, member.id()),
                 new Instruction.ApplyActions(all),
@@ -142,21 +142,20 @@ final class NatMemberFlows {
         return listener.traffic().transport().orElseThrow();
     }
 
-    private void addReply(int priority, Match match, Action... actions) {
+    private void addReply(Priority priority, Match match, Action... actions) {
         Match replies = Headers.from(match, member.address()).with(Field.IN_PORT, port.number());
         if (shared.alone(listener)) {
-            addTranslation(PipelineTable.UN_DNAT, priority, replies, actions);
+            addTranslation(priority, replies, actions);
         } else if (shared.rank(listener) == 0) {
             ReplyListenerFlows.addLookup(poolId, member.id(), priority, replies, zones, flows);
-            addTranslation(PipelineTable.ANSWERING_VIP, 10, replies, actions);
+            addTranslation(AnsweringVipPriority.FIRST_LISTENER, replies, actions);
         } else {
-            addTranslation(PipelineTable.ANSWERING_VIP, 100, replies.with(Field.REG3, listener.id()), actions);
+            addTranslation(AnsweringVipPriority.LISTENER, replies.with(Field.REG3, listener.id()), actions);
         }
     }
 
-    private void addTranslation(PipelineTable table, int priority, Match replies, Action... actions) {
+    private void addTranslation(Priority priority, Match replies, Action... actions) {
         flows.add(
-                table,
                 priority,
                 replies,
                 Cookie.of(Cookie.Kind.UN_DNAT, poolId, member.id()),

@@ -17,9 +17,14 @@ import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.HeaderStack;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.ReplyEntryPriority;
+import io.quorumlb.ovs.pipeline.priority.WritePriority;
+import io.quorumlb.ovs.pipeline.sharedport.Priorities.AdoptionPriority;
+import io.quorumlb.ovs.pipeline.sharedport.Priorities.ReplyStorePriority;
 import io.quorumlb.ovs.pipeline.tracking.ConnectionDecisionFlows;
 
 /**
@@ -36,24 +41,22 @@ final class AdoptionFlows {
 
     /** Adds the flows that all shared ports have in common. */
     static void addShared(ConntrackZones zones, FlowList flows) {
-        flows.addMiss(PipelineTable.ADOPTION);
-        flows.add(PipelineTable.ADOPTION, 10, Match.of(), COOKIE);
+        flows.add(AdoptionPriority.OTHER, Match.of(), COOKIE);
         for (IpFamily family : IpFamily.values()) {
             Match tcp = Headers.transport(family, Protocol.TCP);
             Match adopting = OPERATION.on(ADOPT).off(HANDSHAKE).in(tcp);
             Action check = new ActionList(HeaderStack.push(family, Protocol.TCP))
                     .then(call(PipelineTable.REPLY_ENTRY))
                     .cloned();
-            add(PipelineTable.WRITE, 60, adopting, new ActionList(check), flows);
+            add(WritePriority.SHARED_ADOPT, adopting, new ActionList(check), flows);
             // The listener shares the ports of other members only.
-            add(PipelineTable.REPLY_ENTRY, 20, adopting, adopt(family), flows);
-            add(PipelineTable.REPLY_STORE, 140, adopting, lookUp(zones.established()), flows);
-            add(PipelineTable.ADOPTION, 91, adopting.with(Field.CT_MARK, 0, LISTENER), adopt(family), flows);
-            add(PipelineTable.ADOPTION, 90, adopting.with(Field.CT_MARK, CLOSED, CLOSED), adopt(family), flows);
+            add(ReplyEntryPriority.SHARED_ADOPT, adopting, adopt(family), flows);
+            add(ReplyStorePriority.ADOPT, adopting, lookUp(zones.established()), flows);
+            add(AdoptionPriority.NO_ENTRY, adopting.with(Field.CT_MARK, 0, LISTENER), adopt(family), flows);
+            add(AdoptionPriority.CLOSED_ENTRY, adopting.with(Field.CT_MARK, CLOSED, CLOSED), adopt(family), flows);
             // The SYN may have passed another node. Reversed, the ACK does not lengthen the handshake entry's timeout.
             add(
-                    PipelineTable.ADOPTION,
-                    20,
+                    AdoptionPriority.HANDSHAKE_LOOKUP,
                     adopting,
                     new ActionList(OPERATION.on(HANDSHAKE).set(), new Action.ConntrackClear())
                             .then(HeaderStack.reverse(family, Protocol.TCP))
@@ -70,8 +73,7 @@ final class AdoptionFlows {
     static void add(ServedListener listener, Match requests, long cookie, FlowList flows) {
         if (!listener.matchesUdp()) {
             flows.add(
-                    PipelineTable.ADOPTION,
-                    100,
+                    AdoptionPriority.OWN_ENTRY,
                     requests.with(Field.CT_MARK, listener.id(), LISTENER),
                     cookie,
                     adopt(listener.vip().family()).apply());
@@ -89,7 +91,7 @@ final class AdoptionFlows {
                 .then(call(PipelineTable.WRITE));
     }
 
-    private static void add(PipelineTable table, int priority, Match match, ActionList actions, FlowList flows) {
-        flows.add(table, priority, match, COOKIE, actions.apply());
+    private static void add(Priority priority, Match match, ActionList actions, FlowList flows) {
+        flows.add(priority, match, COOKIE, actions.apply());
     }
 }

@@ -33,10 +33,15 @@ import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.ConntrackMark;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.Reversal;
 import io.quorumlb.ovs.pipeline.match.TcpFlags;
+import io.quorumlb.ovs.pipeline.priority.ReplyEntryPriority;
+import io.quorumlb.ovs.pipeline.sharedport.Priorities.AskedVipPriority;
+import io.quorumlb.ovs.pipeline.sharedport.Priorities.ReplyStorePriority;
+import io.quorumlb.ovs.pipeline.sharedport.Priorities.SupersedePriority;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -58,10 +63,8 @@ public final class ReplyEntryFlows {
     /** Adds the flows that all shared ports have in common. */
     static void addShared(SwitchIntent intent, FlowList flows) {
         ConntrackZones zones = intent.zones();
-        for (PipelineTable table : List.of(PipelineTable.REPLY_STORE, PipelineTable.SUPERSEDE)) {
-            flows.addMiss(table);
-            flows.add(table, 10, Match.of(), COOKIE);
-        }
+        flows.add(ReplyStorePriority.OTHER, Match.of(), COOKIE);
+        flows.add(SupersedePriority.OTHER, Match.of(), COOKIE);
         List<Action> store = List.of(
                 new Action.Move(Field.REG3, MEMBER),
                 FLAGS.off(MARK_FLAGS).set(),
@@ -71,18 +74,22 @@ public final class ReplyEntryFlows {
         List<Action> replace = new ArrayList<>(
                 List.of(call(PipelineTable.SUPERSEDE), OPERATION.on(REPLACE).set()));
         replace.addAll(store);
-        addStore(120, FLAGS.on(REPEATED).in(OPERATION.on(ESTABLISH).match()), store, flows);
-        addStore(111, OPERATION.on(REPLACE).match(), replace, flows);
-        addStore(110, OPERATION.on(ESTABLISH).match(), replace, flows);
+        addStore(
+                ReplyStorePriority.REPEATED,
+                FLAGS.on(REPEATED).in(OPERATION.on(ESTABLISH).match()),
+                store,
+                flows);
+        addStore(ReplyStorePriority.REPLACE, OPERATION.on(REPLACE).match(), replace, flows);
+        addStore(ReplyStorePriority.ESTABLISH, OPERATION.on(ESTABLISH).match(), replace, flows);
         for (IpFamily family : IpFamily.values()) {
             addStore(
-                    130,
+                    ReplyStorePriority.HANDSHAKE,
                     ConnectionState.is(CopyKind.SYN).in(TcpFlags.syn(family)),
                     List.of(commit(zones.opening(), new Action.Move(Field.REG3, Field.CT_MARK))),
                     flows);
             // Only a connection's first end counts: by a later one, the entry may belong to another listener.
             addStore(
-                    100,
+                    ReplyStorePriority.CLOSE,
                     FLAGS.on(ESTABLISHED)
                             .off(REPEATED)
                             .in(OPERATION.on(CLOSE).in(Headers.transport(family, Protocol.TCP))),
@@ -92,18 +99,22 @@ public final class ReplyEntryFlows {
             addRefresh(TcpFlags.plainAck(family), zones, flows);
             addRefresh(Headers.transport(family, Protocol.UDP), zones, flows);
         }
-        flows.add(PipelineTable.ASKED_VIP, 10, Match.of(), COOKIE, goTo(PipelineTable.TTL));
+        flows.add(AskedVipPriority.OTHER, Match.of(), COOKIE, goTo(PipelineTable.TTL));
     }
 
     /** A restored closed entry refreshes or creates its reply entry, but never takes one from another listener. */
     private static void addHalfClosed(ConntrackZones zones, IpFamily family, FlowList flows) {
         Match restored = FLAGS.on(REPEATED | CLOSED).in(OPERATION.on(MARK).in(Headers.transport(family, Protocol.TCP)));
         addStore(
-                91,
+                ReplyStorePriority.RESTORE_CLOSED_LOOKUP,
                 restored.with(Field.CT_STATE, 0, TRACKED),
                 List.of(new Action.Conntrack(zones.established(), PipelineTable.REPLY_STORE.id())),
                 flows);
-        addStore(90, restored.with(Field.CT_MARK, 0), List.of(commitClosed(zones)), flows);
+        addStore(
+                ReplyStorePriority.RESTORE_CLOSED_WITHOUT_ENTRY,
+                restored.with(Field.CT_MARK, 0),
+                List.of(commitClosed(zones)),
+                flows);
     }
 
     private static Action commitClosed(ConntrackZones zones) {
@@ -128,8 +139,7 @@ public final class ReplyEntryFlows {
     /** The node that carries the requests gets no copies, and perhaps no replies, to keep its reply entry alive. */
     private static void addRefresh(Match requests, ConntrackZones zones, FlowList flows) {
         flows.add(
-                PipelineTable.ASKED_VIP,
-                20,
+                AskedVipPriority.REFRESH,
                 requests,
                 COOKIE,
                 Instruction.ApplyActions.of(
@@ -137,8 +147,8 @@ public final class ReplyEntryFlows {
                 goTo(PipelineTable.TTL));
     }
 
-    private static void addStore(int priority, Match match, List<Action> actions, FlowList flows) {
-        flows.add(PipelineTable.REPLY_STORE, priority, match, COOKIE, new Instruction.ApplyActions(actions));
+    private static void addStore(Priority priority, Match match, List<Action> actions, FlowList flows) {
+        flows.add(priority, match, COOKIE, new Instruction.ApplyActions(actions));
     }
 
     /**
@@ -160,8 +170,7 @@ public final class ReplyEntryFlows {
         Match ofMember = transport.with(MEMBER, memberId);
         Match requests = ofMember.with(Field.REG3, listener.id());
         flows.add(
-                PipelineTable.REPLY_ENTRY,
-                100,
+                ReplyEntryPriority.SHARED_PORT,
                 requests,
                 cookie,
                 new Instruction.ApplyActions(toMember),
@@ -170,15 +179,13 @@ public final class ReplyEntryFlows {
         // A member has one connection per client port. The entry of an earlier one, to another listener, must be
         // closed: the sweep would repeat it, and thereby overwrite the reply entry.
         flows.add(
-                PipelineTable.SUPERSEDE,
-                100,
+                SupersedePriority.LOOKUP,
                 requests.with(Field.CT_STATE, 0, TRACKED),
                 cookie,
                 new Instruction.ApplyActions(
                         others.stream().map(ReplyEntryFlows::lookUpAt).toList()));
         flows.add(
-                PipelineTable.SUPERSEDE,
-                90,
+                SupersedePriority.CLOSE,
                 ofMember.with(Field.CT_STATE, TRACKED, TRACKED)
                         .with(Field.CT_MARK, memberId | ESTABLISHED, ConntrackMark.MEMBER | ESTABLISHED | CLOSED),
                 cookie,

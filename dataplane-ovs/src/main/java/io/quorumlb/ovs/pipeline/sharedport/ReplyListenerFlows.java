@@ -16,9 +16,12 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.ConntrackMark;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.TcpFlags;
+import io.quorumlb.ovs.pipeline.priority.AnsweringVipPriority;
+import io.quorumlb.ovs.pipeline.sharedport.Priorities.ReplyListenerPriority;
 import java.util.List;
 
 /**
@@ -74,50 +77,52 @@ public final class ReplyListenerFlows {
         if (intent.replication().filter(Replication::filling).isPresent()) {
             // A filling node attracts no clients, but may still hold the member's gateway.
             flows.add(
-                    PipelineTable.ANSWERING_VIP,
-                    110,
-                    Match.of().with(Field.REG3, 0),
-                    Cookie.of(Cookie.Kind.FILLING, 0, 0));
+                    AnsweringVipPriority.FILLING, Match.of().with(Field.REG3, 0), Cookie.of(Cookie.Kind.FILLING, 0, 0));
         }
         for (IpFamily family : IpFamily.values()) {
             table.addTcp(family);
         }
-        table.add(40, Match.of().with(Field.CT_MARK, 0, LISTENER), TRANSLATE);
-        table.add(30, Lookup.ACCEPTED_HANDSHAKE.in(Match.of()).with(Field.CT_MARK, 0, ACCEPTED), TRANSLATE);
-        table.add(10, Match.of(), LOAD, TRANSLATE);
-        flows.addMiss(PipelineTable.REPLY_LISTENER);
+        table.add(ReplyListenerPriority.NO_ENTRY, Match.of().with(Field.CT_MARK, 0, LISTENER), TRANSLATE);
+        table.add(
+                ReplyListenerPriority.UNACCEPTED_HANDSHAKE,
+                Lookup.ACCEPTED_HANDSHAKE.in(Match.of()).with(Field.CT_MARK, 0, ACCEPTED),
+                TRANSLATE);
+        table.add(ReplyListenerPriority.ENTRY, Match.of(), LOAD, TRANSLATE);
     }
 
     private void addTcp(IpFamily family) {
         add(
-                160,
+                ReplyListenerPriority.SYN_ACK,
                 Lookup.REPLY_ENTRY.in(TcpFlags.synAck(family)),
                 Lookup.ANY_HANDSHAKE.set(),
                 mark(zones.established(), CLOSED, Action.Conntrack.NO_RECIRCULATION),
                 mark(zones.opening(), ACCEPTED, PipelineTable.REPLY_LISTENER.id()));
         // Never looked up as a handshake, whose entry would then stay for 15 minutes.
         add(
-                150,
+                ReplyListenerPriority.FIN,
                 Lookup.REPLY_ENTRY.in(TcpFlags.fin(family)),
                 LOAD,
                 mark(zones.established(), FINISHED, Action.Conntrack.NO_RECIRCULATION),
                 TRANSLATE);
         // The member refuses the connection.
-        addHandshakeLookups(140, TcpFlags.rst(family), Lookup.ANY_HANDSHAKE);
+        addHandshakeLookups(ReplyListenerPriority.RESET, TcpFlags.rst(family), Lookup.ANY_HANDSHAKE);
         Match tcp = Headers.transport(family, Protocol.TCP);
         // A member in TIME_WAIT may answer a SYN with an ACK. The client's reset then makes room for its next SYN.
-        addHandshakeLookup(130, tcp.with(Field.CT_MARK, CLOSED | FINISHED, CLOSED | FINISHED), Lookup.ANY_HANDSHAKE);
+        addHandshakeLookup(
+                ReplyListenerPriority.TIME_WAIT,
+                tcp.with(Field.CT_MARK, CLOSED | FINISHED, CLOSED | FINISHED),
+                Lookup.ANY_HANDSHAKE);
         // The member's first data can overtake the copy of the client's ACK.
-        addHandshakeLookups(120, tcp, Lookup.ACCEPTED_HANDSHAKE);
+        addHandshakeLookups(ReplyListenerPriority.EARLY_DATA, tcp, Lookup.ACCEPTED_HANDSHAKE);
     }
 
     /** Adds the lookups for replies whose entry is absent or closed. */
-    private void addHandshakeLookups(int priority, Match replies, Lookup lookup) {
-        addHandshakeLookup(priority + 1, replies.with(Field.CT_MARK, 0, LISTENER), lookup);
+    private void addHandshakeLookups(Priority priority, Match replies, Lookup lookup) {
+        addHandshakeLookup(priority.plus(1), replies.with(Field.CT_MARK, 0, LISTENER), lookup);
         addHandshakeLookup(priority, replies.with(Field.CT_MARK, CLOSED, CLOSED), lookup);
     }
 
-    private void addHandshakeLookup(int priority, Match replies, Lookup lookup) {
+    private void addHandshakeLookup(Priority priority, Match replies, Lookup lookup) {
         add(
                 priority,
                 Lookup.REPLY_ENTRY.in(replies),
@@ -130,13 +135,8 @@ public final class ReplyListenerFlows {
         return new Action.Conntrack(zone, next, true, List.of(ConntrackMark.set(flag)));
     }
 
-    private void add(int priority, Match match, Action... actions) {
-        flows.add(
-                PipelineTable.REPLY_LISTENER,
-                priority,
-                match,
-                Cookie.of(Cookie.Kind.SHARED_PORT, 0, 0),
-                Instruction.ApplyActions.of(actions));
+    private void add(Priority priority, Match match, Action... actions) {
+        flows.add(priority, match, Cookie.of(Cookie.Kind.SHARED_PORT, 0, 0), Instruction.ApplyActions.of(actions));
     }
 
     /**
@@ -145,9 +145,8 @@ public final class ReplyListenerFlows {
      * @param priority the priority of the replies in table 15
      */
     public static void addLookup(
-            int poolId, int memberId, int priority, Match replies, ConntrackZones zones, FlowList flows) {
+            int poolId, int memberId, Priority priority, Match replies, ConntrackZones zones, FlowList flows) {
         flows.add(
-                PipelineTable.UN_DNAT,
                 priority,
                 replies,
                 Cookie.of(Cookie.Kind.SHARED_PORT, poolId, memberId),

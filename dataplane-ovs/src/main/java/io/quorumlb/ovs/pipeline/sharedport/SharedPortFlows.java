@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.pipeline.sharedport;
 
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 
@@ -23,8 +24,7 @@ public final class SharedPortFlows {
             if (intent.replication().isEmpty()) {
                 throw new IllegalArgumentException("listeners share a member port, which needs the connection table");
             }
-            flows.addMiss(PipelineTable.ASKED_VIP);
-            flows.addMiss(PipelineTable.ANSWERING_VIP);
+            flows.addTables(Feature.SHARED_PORT);
             ReplyEntryFlows.addShared(intent, flows);
             ReplyListenerFlows.addShared(intent, flows);
             AdoptionFlows.addShared(intent.zones(), flows);

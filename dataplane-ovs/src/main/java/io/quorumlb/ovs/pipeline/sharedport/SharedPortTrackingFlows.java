@@ -28,9 +28,14 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.ConntrackMark;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
 import io.quorumlb.ovs.pipeline.match.TcpFlags;
+import io.quorumlb.ovs.pipeline.priority.DecisionPriority;
+import io.quorumlb.ovs.pipeline.priority.ReceiveCopyPriority;
+import io.quorumlb.ovs.pipeline.priority.RoutePriority;
+import io.quorumlb.ovs.pipeline.priority.WritePriority;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
 import io.quorumlb.ovs.pipeline.tracking.ConnectionDecisionFlows;
 import io.quorumlb.ovs.pipeline.tracking.RouteFlows;
@@ -68,38 +73,38 @@ public final class SharedPortTrackingFlows {
     /** Adds the flows that every switch with a connection table has. */
     public static void addShared(FlowList flows) {
         var decision = new ConnectionDecisionFlows(flows);
-        RouteFlows.track(flows, 40, SHARED.match());
+        RouteFlows.track(flows, RoutePriority.SHARED_PORT, SHARED.match());
         // The client has sent to another listener in between, and now takes the reply entry back.
         decision.add(
-                105,
+                DecisionPriority.SHARED_REOPEN_UDP,
                 SHARED.on(KNOWN | UDP | CLOSED).match(),
                 FLAGS.off(CLOSED).on(CARRIED).set(),
                 write(ConnectionState.ESTABLISH, CopyKind.OPEN));
         for (IpFamily family : IpFamily.values()) {
             // The member may have reset the entry's connection unseen. The next ACK rewrites the reply entries.
             decision.add(
-                    160,
+                    DecisionPriority.SHARED_REPEATED_SYN,
                     SHARED.on(KNOWN | ESTABLISHED).in(TcpFlags.syn(family)),
                     FLAGS.off(ESTABLISHED).set(),
                     write(MARK));
             decision.addPrevious(
-                    47,
+                    DecisionPriority.SHARED_ADOPT,
                     SHARED.in(TcpFlags.plainAck(family)).with(Field.CT_MARK, 0),
                     OPERATION.on(ConnectionState.ADOPT).set());
             for (Match end : TcpFlags.finOrRst(family)) {
                 decision.addPrevious(
-                        45,
+                        DecisionPriority.SHARED_CLOSE,
                         SHARED.in(end).with(Field.CT_MARK, ESTABLISHED, ESTABLISHED | CLOSED),
                         FLAGS.on(ESTABLISHED | CLOSED).set(),
                         write(CLOSE, CopyKind.CLOSE));
             }
             decision.addPrevious(
-                    40,
+                    DecisionPriority.SHARED_RENEW,
                     SHARED.in(TcpFlags.plainAck(family)).with(Field.CT_MARK, 0, CLOSED),
                     ConnectionDecisionFlows.establish());
             // A half-closed connection keeps its entry of an earlier epoch, which stays closed and must be repeated.
             decision.addPrevious(
-                    42,
+                    DecisionPriority.SHARED_HALF_CLOSED,
                     SHARED.in(TcpFlags.plainAck(family)).with(Field.CT_MARK, CLOSED, CLOSED),
                     new Action.Conntrack(
                             Action.Conntrack.ZONE_IN_REGISTER,
@@ -115,24 +120,22 @@ public final class SharedPortTrackingFlows {
         RegisterFlags copied = ConnectionState.is(CopyKind.SYN);
         add(
                 flows,
-                PipelineTable.WRITE,
-                110,
+                WritePriority.SHARED_SYN,
                 OPERATION.off(COPY_KIND).in(SHARED.in(syn)),
                 copied.set(),
                 new Action.Move(Field.REG3, 0, LABEL, 0, Short.SIZE),
                 call(PipelineTable.WRITE));
         Action.Clone replyEntry = new Action.Clone(List.of(call(PipelineTable.REPLY_ENTRY)));
-        add(flows, PipelineTable.WRITE, 50, copied.in(syn), replyEntry, call(PipelineTable.SEND_COPY));
+        add(flows, WritePriority.SHARED_SYN_COPY, copied.in(syn), replyEntry, call(PipelineTable.SEND_COPY));
         add(
                 flows,
-                PipelineTable.RECEIVE_COPY,
-                95,
+                ReceiveCopyPriority.SHARED_SYN,
                 copied.in(syn),
                 new Action.Move(LABEL, 0, Field.REG3, 0, Short.SIZE),
                 call(PipelineTable.REPLY_ENTRY));
     }
 
-    private static void add(FlowList flows, PipelineTable table, int priority, Match match, Action... actions) {
-        flows.add(table, priority, match, ConnectionState.sharedCookie(), Instruction.ApplyActions.of(actions));
+    private static void add(FlowList flows, Priority priority, Match match, Action... actions) {
+        flows.add(priority, match, ConnectionState.sharedCookie(), Instruction.ApplyActions.of(actions));
     }
 }

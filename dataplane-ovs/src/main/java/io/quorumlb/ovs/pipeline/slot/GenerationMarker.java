@@ -3,12 +3,11 @@ package io.quorumlb.ovs.pipeline.slot;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
-import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
-import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.slot.Priorities.MarkerPriority;
 import java.util.List;
 
 /**
@@ -24,7 +23,7 @@ public final class GenerationMarker {
     public static Flow flow(ServedPool pool) {
         long digest = pool.digest().prefix();
         return new Flow(
-                new FlowKey(PipelineTable.MARKER.id(), 100, Match.of().with(Field.REG0, pool.id())),
+                MarkerPriority.POOL.key(Match.of().with(Field.REG0, pool.id())),
                 Cookie.of(Cookie.Kind.MARKER, pool.id(), 0),
                 List.of(Instruction.ApplyActions.of(
                         new Action.SetField(Field.REG1, digest >>> 32),

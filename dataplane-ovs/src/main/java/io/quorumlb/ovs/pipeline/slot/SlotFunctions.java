@@ -23,6 +23,10 @@ import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
+import io.quorumlb.ovs.pipeline.priority.SlotFunctionPriority;
+import io.quorumlb.ovs.pipeline.priority.SlotsPriority;
+import io.quorumlb.ovs.pipeline.slot.Priorities.FingerprintPriority;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -77,23 +81,30 @@ public final class SlotFunctions {
     public static void add(SwitchIntent intent, ServedPool pool, ServedListener listener, FlowList flows) {
         Match packets = Match.of().with(Field.REG3, listener.id());
         if (listener.fallsBackTo(pool.id())) {
-            addCurrentWay(intent, pool, listener, key(110, packets.with(Field.REG0, pool.id())), flows);
+            addCurrentWay(
+                    intent,
+                    pool,
+                    listener,
+                    SlotFunctionPriority.FALLBACK_POOL,
+                    packets.with(Field.REG0, pool.id()),
+                    flows);
         } else if (listener.poolId() == pool.id()) {
-            addCurrentWay(intent, pool, listener, key(100, packets), flows);
+            addCurrentWay(intent, pool, listener, SlotFunctionPriority.OWN_POOL, packets, flows);
         }
         previousWay(intent, pool, listener)
                 .ifPresent(handover -> addPreviousWay(intent, pool, listener, handover, flows));
     }
 
-    private static FlowKey key(int priority, Match match) {
-        return new FlowKey(PipelineTable.SLOT_FUNCTION.id(), priority, match);
-    }
-
     private static void addCurrentWay(
-            SwitchIntent intent, ServedPool pool, ServedListener listener, FlowKey key, FlowList flows) {
+            SwitchIntent intent,
+            ServedPool pool,
+            ServedListener listener,
+            Priority priority,
+            Match match,
+            FlowList flows) {
         SlotFunction function = intent.slotFunctionOf(listener);
         List<Action> first = usesGroup(function, listener.hash(), listener) ? List.of() : interceptForAffinity(pool);
-        new Way(key, Cookie.Kind.LISTENER, first, function, listener.hash()).add(pool, listener, flows);
+        new Way(priority, match, Cookie.Kind.LISTENER, first, function, listener.hash()).add(pool, listener, flows);
     }
 
     /** Returns the actions that divert a pool's packets after the slot lookup; none without client affinity. */
@@ -109,7 +120,8 @@ public final class SlotFunctions {
                 ConnectionState.FLAGS.on(ConnectionState.PREVIOUS_WAY).match().with(Field.REG3, listener.id());
         List<Action> first = List.of(new Action.SetField(Field.REG0, previousSet(pool, handover)));
         new Way(
-                        key(150, match),
+                        SlotFunctionPriority.PREVIOUS_WAY,
+                        match,
                         Cookie.Kind.CONNECTION,
                         first,
                         previousFunction(intent, listener, handover),
@@ -148,18 +160,25 @@ public final class SlotFunctions {
      *
      * @param first the actions before the hash
      */
-    private record Way(FlowKey key, Cookie.Kind kind, List<Action> first, SlotFunction function, HashFields hash) {
+    private record Way(
+            Priority priority,
+            Match match,
+            Cookie.Kind kind,
+            List<Action> first,
+            SlotFunction function,
+            HashFields hash) {
         void add(ServedPool pool, ServedListener listener, FlowList flows) {
             long cookie = Cookie.of(kind, pool.id(), listener.id());
             BiConsumer<FlowKey, List<Action>> toSlots = (packets, slot) ->
                     flows.add(new Flow(packets, cookie, List.of(apply(slot), goTo(PipelineTable.SLOTS))));
             if (function == SlotFunction.PACKET_MARK) {
-                SlotMarkFlows.forEachFlow(key, listener, hash, pool.hashedSlots(), toSlots);
+                SlotMarkFlows.forEachFlow(priority, match, listener, hash, pool.hashedSlots(), toSlots);
             } else if (usesGroup(function, hash, listener)) {
-                flows.add(new Flow(key, cookie, List.of(apply(List.of(new Action.ToGroup(groupOf(pool.id())))))));
+                flows.add(new Flow(
+                        priority.key(match), cookie, List.of(apply(List.of(new Action.ToGroup(groupOf(pool.id())))))));
             } else {
                 toSlots.accept(
-                        key,
+                        priority.key(match),
                         List.of(new Action.Multipath(
                                 packetFields(hash), pool.id(), pool.hashedSlots() - 1, Field.REG1)));
             }
@@ -232,11 +251,11 @@ public final class SlotFunctions {
         Match marked = Match.of().with(Field.REG4, PROBE_MARK);
         List<Flow> flows = new ArrayList<>();
         flows.add(new Flow(
-                new FlowKey(PipelineTable.SLOTS.id(), 200, marked),
+                SlotsPriority.FINGERPRINT.key(marked),
                 cookie,
                 List.of(new Instruction.GotoTable(PipelineTable.FINGERPRINT.id()))));
         flows.add(new Flow(
-                new FlowKey(PipelineTable.FINGERPRINT.id(), 100, marked),
+                FingerprintPriority.PROBE.key(marked),
                 cookie,
                 List.of(Instruction.ApplyActions.of(new Action.Controller(PACKET_BYTES)))));
         return Collections.unmodifiableList(flows);

@@ -16,8 +16,9 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
-import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.SlotFunctionPriority;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,9 +34,6 @@ import java.util.function.BiConsumer;
  * controller where the rule belongs, so it can maintain the rule for adopted flows, without any committed state.
  */
 public final class SlotMarkFlows {
-    /** Below the rejection of clients in segments, which needs no slot. */
-    private static final int UNMARKED = 200;
-
     private SlotMarkFlows() {}
 
     /** Adds the flows that drop unmarked packets, if a listener's current or previous way reads the mark. */
@@ -65,15 +63,13 @@ public final class SlotMarkFlows {
 
     /** Returns the key of the flow that drops a port's unmarked packets. */
     public static FlowKey unmarked(int port) {
-        return new FlowKey(
-                PipelineTable.SLOT_FUNCTION.id(),
-                UNMARKED,
+        return SlotFunctionPriority.UNMARKED.key(
                 Match.of().with(Field.IN_PORT, Integer.toUnsignedLong(port)).with(Field.PKT_MARK, 0, SlotMark.MARKER));
     }
 
     /** Returns the port of such a flow; empty for any other flow. */
     public static Optional<Integer> portOf(FlowKey key) {
-        return key.table() == PipelineTable.SLOT_FUNCTION.id() && key.priority() == UNMARKED
+        return SlotFunctionPriority.UNMARKED.contains(key)
                 ? key.match().term(Field.IN_PORT).map(term -> (int) term.value())
                 : Optional.empty();
     }
@@ -82,26 +78,29 @@ public final class SlotMarkFlows {
      * Passes on the keys and actions of the flows that copy a listener's slot from the mark. A listener has one VIP, so
      * the source hash also serves {@link HashFields#ADDRESSES}.
      *
-     * @param key selects the listener's packets; the next higher priority must be free
+     * @param priority a range of two
+     * @param packets selects the listener's packets
      */
     public static void forEachFlow(
-            FlowKey key, ServedListener listener, HashFields hash, int slots, BiConsumer<FlowKey, List<Action>> sink) {
+            Priority priority,
+            Match packets,
+            ServedListener listener,
+            HashFields hash,
+            int slots,
+            BiConsumer<FlowKey, List<Action>> sink) {
         IpFamily family = listener.vip().family();
-        Match marked = key.match()
-                .with(Headers.ip(family).term(Field.ETH_TYPE).orElseThrow())
+        Match marked = packets.with(Headers.ip(family).term(Field.ETH_TYPE).orElseThrow())
                 .with(Field.PKT_MARK, SlotMark.MARKER, SlotMark.MARKER);
         int bits = Integer.numberOfTrailingZeros(slots);
         List<Action> byConnection = copy(SlotMark.CONNECTION_SHIFT, bits);
         boolean anyProtocol = listener.traffic().transport().isEmpty();
         sink.accept(
-                new FlowKey(key.table(), key.priority(), marked),
+                priority.key(marked),
                 hash == HashFields.FIVE_TUPLE && !anyProtocol ? byConnection : bySource(family, bits));
         if (hash == HashFields.FIVE_TUPLE && anyProtocol) {
             // The rule takes the first four bytes of any protocol for ports.
             for (int protocol : List.of(Tuple.TCP, Tuple.UDP, Tuple.SCTP)) {
-                sink.accept(
-                        new FlowKey(key.table(), key.priority() + 1, marked.with(Field.IP_PROTO, protocol)),
-                        byConnection);
+                sink.accept(priority.plus(1).key(marked.with(Field.IP_PROTO, protocol)), byConnection);
             }
         }
     }

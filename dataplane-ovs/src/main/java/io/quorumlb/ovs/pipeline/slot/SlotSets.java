@@ -6,6 +6,7 @@ import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
@@ -17,8 +18,11 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.priority.SlotsPriority;
+import io.quorumlb.ovs.pipeline.slot.Priorities.HandoverPriority;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,9 +42,6 @@ public final class SlotSets {
 
     /** The bit that selects the reject flow, which matches all slots. */
     private static final int REJECT = 0x20000;
-
-    /** Below the fingerprint flow, and apart from the slot flows, which are not counted. */
-    private static final int REJECT_PRIORITY = 150;
 
     /** Enough for the longest ICMP error: an Ethernet header plus 1280 bytes minus the error's own headers. */
     private static final int QUOTED_BYTES = 1246;
@@ -98,13 +99,9 @@ public final class SlotSets {
 
     /** Adds the flows that every switch has. */
     public static void addShared(FlowList flows) {
+        flows.addTables(Feature.SLOT);
         // Every released switch has this flow. It stays so that an upgrade of the controller changes no flow.
-        flows.add(
-                PipelineTable.HANDOVER,
-                10,
-                Match.of(),
-                Cookie.of(Cookie.Kind.HANDOVER, 0, 0),
-                goTo(PipelineTable.MEMBER));
+        flows.add(HandoverPriority.PASS, Match.of(), Cookie.of(Cookie.Kind.HANDOVER, 0, 0), goTo(PipelineTable.MEMBER));
     }
 
     /** Adds the slot sets of a pool that its listeners can use. */
@@ -132,8 +129,7 @@ public final class SlotSets {
                         listener.poolId() == pool.id() && listener.whenEmpty() instanceof EmptyPolicy.Reject);
         if (rejects) {
             flows.add(
-                    PipelineTable.SLOTS,
-                    REJECT_PRIORITY,
+                    SlotsPriority.REJECT,
                     Match.of().with(Field.REG0, reject(pool.id())),
                     Cookie.of(Cookie.Kind.REJECT, pool.id(), 0),
                     rejection());
@@ -193,12 +189,11 @@ public final class SlotSets {
 
     /** Returns the key of the flow that drops packets of unowned slots. It exists for as long as its slot set. */
     public static FlowKey failCloseKey(int set) {
-        return new FlowKey(SlotFlows.TABLE, 50, Match.of().with(Field.REG0, set));
+        return SlotsPriority.FAIL_CLOSE.key(Match.of().with(Field.REG0, set));
     }
 
     private static void addFailClose(ServedPool pool, int set, FlowList flows) {
-        FlowKey key = failCloseKey(set);
-        flows.add(PipelineTable.SLOTS, key.priority(), key.match(), Cookie.of(Cookie.Kind.FAIL_CLOSE, pool.id(), 0));
+        flows.add(new Flow(failCloseKey(set), Cookie.of(Cookie.Kind.FAIL_CLOSE, pool.id(), 0), List.of()));
     }
 
     private static List<Instruction> instructions(ServedPool pool, int slot, int owner) {

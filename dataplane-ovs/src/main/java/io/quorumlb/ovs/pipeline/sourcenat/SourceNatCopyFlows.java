@@ -27,11 +27,20 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackState;
 import io.quorumlb.ovs.pipeline.match.HeaderStack;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
+import io.quorumlb.ovs.pipeline.priority.ReplyEntryPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.CopyDestinationPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.CopyReservationPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.CopySourcePriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.CopyTranslatedPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.KnownMemberPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.StoredMemberPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.StoredSourcePriority;
 import java.util.List;
 
 /**
@@ -65,21 +74,20 @@ final class SourceNatCopyFlows {
             segment.peerSources().forEach(source -> addSource(source, PATH.on(FOREIGN_SOURCE)));
         }
         // The entry's source address, member or listener is gone.
-        for (PipelineTable table : List.of(PipelineTable.STORED_SOURCE, PipelineTable.STORED_MEMBER)) {
-            add(table, 10, Match.of(), new ActionList(call(PipelineTable.UNKNOWN_CONNECTION)));
+        for (Priority other : List.of(StoredSourcePriority.OTHER, StoredMemberPriority.OTHER)) {
+            add(other, Match.of(), new ActionList(call(PipelineTable.UNKNOWN_CONNECTION)));
         }
-        flows.add(PipelineTable.COPY_DESTINATION, 10, Match.of(), COOKIE);
-        flows.add(PipelineTable.COPY_SOURCE, 10, Match.of(), COOKIE);
-        add(PipelineTable.COPY_TRANSLATED, 10, Match.of(), new ActionList(call(PipelineTable.TTL)));
+        flows.add(CopyDestinationPriority.OTHER, Match.of(), COOKIE);
+        flows.add(CopySourcePriority.OTHER, Match.of(), COOKIE);
+        add(CopyTranslatedPriority.FORWARD, Match.of(), new ActionList(call(PipelineTable.TTL)));
 
         ActionList forward = new ActionList(call(PipelineTable.COPY_DESTINATION));
-        add(PipelineTable.KNOWN_MEMBER, 140, PATH.on(COPIED).match(), forward);
+        add(KnownMemberPriority.COPIED, PATH.on(COPIED).match(), forward);
         for (IpFamily family : IpFamily.values()) {
             // The replies may pass another node, and nothing else would keep the reply entry alive.
             SourceNatState.midstream(family)
                     .forEach(packets -> add(
-                            PipelineTable.KNOWN_MEMBER,
-                            150,
+                            KnownMemberPriority.COPIED_MIDSTREAM,
                             PATH.on(COPIED).in(packets).with(Field.CT_MARK, 0, ConnectionState.CLOSED),
                             new ActionList(forward.cloned(), PATH.on(REFRESH).set(), call(PipelineTable.REPLY_ENTRY))));
             for (Protocol transport : Protocol.values()) {
@@ -90,8 +98,7 @@ final class SourceNatCopyFlows {
         if (intent.replication().isPresent()) {
             // The member-side NAT entry serves as the reply entry.
             flows.add(
-                    PipelineTable.REPLY_ENTRY,
-                    200,
+                    ReplyEntryPriority.SOURCE_NAT_NATIVE,
                     PATH.on(SourceNatState.NATIVE).match(),
                     COOKIE);
             addAbandonedHandshake();
@@ -102,14 +109,12 @@ final class SourceNatCopyFlows {
     private void addSource(IpAddress source, RegisterFlags origin) {
         Match packets = Headers.ip(source.family());
         flows.add(
-                PipelineTable.STORED_SOURCE,
-                100,
+                StoredSourcePriority.SOURCE,
                 packets.with(Field.CT_LABEL, SourceNatRecordFlows.source(source), SourceNatRecordFlows.SOURCE),
                 COOKIE,
                 goTo(PipelineTable.STORED_MEMBER));
         flows.add(
-                PipelineTable.COPY_SOURCE,
-                100,
+                CopySourcePriority.SOURCE,
                 packets.with(SOURCE_ID, SourceAddressId.of(source), SourceAddressId.MASK),
                 COOKIE,
                 new ActionList(Headers.setSource(source), origin.set()).apply(),
@@ -121,18 +126,22 @@ final class SourceNatCopyFlows {
         listener.traffic().transport().ifPresent(transport -> {
             Match packets =
                     Headers.transport(listener.vip().family(), transport).with(Field.REG3, listener.id());
-            addHook(100, packets, listener, transport, Action.Conntrack.NO_RECIRCULATION);
+            addHook(ReplyEntryPriority.SOURCE_NAT, packets, listener, transport, Action.Conntrack.NO_RECIRCULATION);
             if (transport == Protocol.TCP) {
                 Match opened = FLAGS.off(ConnectionState.REPEATED | ConnectionState.CLOSED)
                         .in(PATH.off(REFRESH).in(packets));
-                addHook(110, opened, listener, transport, PipelineTable.REPLY_ENTRY.id());
+                addHook(
+                        ReplyEntryPriority.SOURCE_NAT_OPEN,
+                        opened,
+                        listener,
+                        transport,
+                        PipelineTable.REPLY_ENTRY.id());
             }
         });
     }
 
-    private void addHook(int priority, Match match, ServedListener listener, Protocol transport, int afterLookup) {
+    private void addHook(Priority priority, Match match, ServedListener listener, Protocol transport, int afterLookup) {
         flows.add(
-                PipelineTable.REPLY_ENTRY,
                 priority,
                 match,
                 COOKIE,
@@ -152,13 +161,12 @@ final class SourceNatCopyFlows {
     private void addAbandonedHandshake() {
         for (IpFamily family : IpFamily.values()) {
             add(
-                    PipelineTable.REPLY_ENTRY,
-                    190,
+                    ReplyEntryPriority.SOURCE_NAT_ABANDONED,
                     SourceNatState.marked(PATH.on(DERIVE).in(Headers.ip(family)), SourceNatState.UNRECORDED, 0),
                     new ActionList(
                             SourceNatState.changeMark(intent.zones().clientSide(), 0, SourceNatState.UNRECORDED)));
         }
-        flows.add(PipelineTable.REPLY_ENTRY, 180, PATH.on(DERIVE).match(), COOKIE);
+        flows.add(ReplyEntryPriority.SOURCE_NAT_CHECKED, PATH.on(DERIVE).match(), COOKIE);
     }
 
     private void addReplyEntry(IpFamily family, Protocol transport) {
@@ -172,8 +180,7 @@ final class SourceNatCopyFlows {
                                 Field.REG3, Byte.SIZE, FLAGS.register(), ConnectionEntry.MEMBER_BITS, Byte.SIZE),
                         ConnectionState.selectZone(intent.zones().memberSide()));
         flows.add(
-                PipelineTable.COPY_TRANSLATED,
-                110,
+                CopyTranslatedPriority.DERIVE_WITHOUT_LOOKUP,
                 PATH.on(DERIVE | FOREIGN_SOURCE)
                         .off(REFRESH)
                         .in(FLAGS.off(ConnectionState.REPEATED).in(packets)),
@@ -181,31 +188,32 @@ final class SourceNatCopyFlows {
                 entry.apply(),
                 goTo(PipelineTable.COPY_RESERVATION));
         add(
-                PipelineTable.COPY_TRANSLATED,
-                100,
+                CopyTranslatedPriority.DERIVE,
                 PATH.on(DERIVE).in(packets),
                 entry.then(ConnectionState.lookUp(PipelineTable.COPY_RESERVATION)));
     }
 
     /** Only a NAT entry has the member's packets as its replies. It must never be overwritten. */
     private void addStore() {
-        PipelineTable table = PipelineTable.COPY_RESERVATION;
-        flows.add(table, 200, ConntrackState.valid(Match.of(), ConntrackState.REPLY), COOKIE);
-        flows.add(table, 200, ConntrackState.invalid(Match.of()), COOKIE);
+        flows.add(CopyReservationPriority.NAT_ENTRY, ConntrackState.valid(Match.of(), ConntrackState.REPLY), COOKIE);
+        flows.add(CopyReservationPriority.INVALID, ConntrackState.invalid(Match.of()), COOKIE);
         // The entry of an earlier connection from this source port may be closed.
         ActionList store = new ActionList(new Action.ConntrackClear(), call(PipelineTable.STORE));
         ActionList replace = new ActionList(ConnectionState.write(ConnectionState.REPLACE)).then(store.actions());
-        add(table, 130, PATH.on(REFRESH).match().with(Field.CT_MARK, 0), replace);
-        flows.add(table, 120, PATH.on(REFRESH).match(), COOKIE);
-        add(table, 110, OPERATION.on(ConnectionState.CLOSE).match(), store);
+        add(
+                CopyReservationPriority.REFRESH_WITHOUT_ENTRY,
+                PATH.on(REFRESH).match().with(Field.CT_MARK, 0),
+                replace);
+        flows.add(CopyReservationPriority.REFRESH, PATH.on(REFRESH).match(), COOKIE);
+        add(CopyReservationPriority.CLOSE, OPERATION.on(ConnectionState.CLOSE).match(), store);
         // The source port of a restored closed entry may belong to a newer connection.
         Match restoredClosed = OPERATION.on(ConnectionState.MARK).match();
-        add(table, 106, restoredClosed.with(Field.CT_MARK, 0), store);
-        flows.add(table, 105, restoredClosed, COOKIE);
-        add(table, 100, Match.of(), replace);
+        add(CopyReservationPriority.RESTORE_CLOSED_WITHOUT_ENTRY, restoredClosed.with(Field.CT_MARK, 0), store);
+        flows.add(CopyReservationPriority.RESTORE_CLOSED, restoredClosed, COOKIE);
+        add(CopyReservationPriority.REPLACE, Match.of(), replace);
     }
 
-    private void add(PipelineTable table, int priority, Match match, ActionList actions) {
-        flows.add(table, priority, match, COOKIE, actions.apply());
+    private void add(Priority priority, Match match, ActionList actions) {
+        flows.add(priority, match, COOKIE, actions.apply());
     }
 }

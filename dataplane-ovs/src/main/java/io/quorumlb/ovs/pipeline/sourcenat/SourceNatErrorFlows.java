@@ -16,9 +16,13 @@ import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackState;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.EchoPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.ClientErrorPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.MemberReplyPriority;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.Stage;
 import java.util.List;
 
@@ -57,8 +61,7 @@ public final class SourceNatErrorFlows {
         for (ServedListener listener : listeners) {
             for (Match error : ResponderFlows.errors(listener.vip().family())) {
                 flows.add(
-                        PipelineTable.ECHO,
-                        300,
+                        EchoPriority.SOURCE_NAT_ERROR,
                         Stage.NONE.of(Headers.to(error, listener.vip())),
                         SourceNatFlows.COOKIE,
                         Instruction.ApplyActions.of(
@@ -69,25 +72,23 @@ public final class SourceNatErrorFlows {
         }
         for (IpFamily family : IpFamily.values()) {
             Match related = ConntrackState.valid(Headers.icmp(family), ConntrackState.RELATED);
-            toController(PipelineTable.MEMBER_REPLY, 90, related, flows);
+            toController(MemberReplyPriority.COPIED_ERROR, related, flows);
             toController(
-                    PipelineTable.CLIENT_ERROR,
-                    100,
+                    ClientErrorPriority.COPIED,
                     related.with(
                             Field.CT_MARK,
                             ConnectionState.ESTABLISHED,
                             ConnectionState.ESTABLISHED | ConnectionEntry.NATIVE),
                     flows);
         }
-        flows.add(PipelineTable.CLIENT_ERROR, 10, Match.of(), SourceNatFlows.COOKIE);
+        flows.add(ClientErrorPriority.OTHER, Match.of(), SourceNatFlows.COOKIE);
     }
 
-    private static void toController(PipelineTable table, int priority, Match errors, FlowList flows) {
+    private static void toController(Priority priority, Match errors, FlowList flows) {
         flows.add(
-                table,
                 priority,
                 errors,
-                Cookie.of(Cookie.Kind.COPY_ERROR, 0, table.id()),
+                Cookie.of(Cookie.Kind.COPY_ERROR, 0, priority.table().id()),
                 new Instruction.ApplyActions(ResponderFlows.errorToController()));
     }
 }

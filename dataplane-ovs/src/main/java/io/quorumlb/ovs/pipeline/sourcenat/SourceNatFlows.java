@@ -19,16 +19,25 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.layout.Registers;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackMark;
 import io.quorumlb.ovs.pipeline.match.ConntrackState;
 import io.quorumlb.ovs.pipeline.match.HeaderStack;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.DrainPriority;
+import io.quorumlb.ovs.pipeline.priority.MemberPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.KnownMemberPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.NewConnectionPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.PortCheckPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.ReleasePriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.SourcePriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.TranslatedPriority;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.Stage;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -101,8 +110,7 @@ public final class SourceNatFlows {
 
     /** Adds the flows whose cookies name no pool. */
     public void addShared() {
-        EnumSet.range(PipelineTable.CONNECTION, PipelineTable.CLIENT_ERROR).forEach(flows::addMiss);
-        EnumSet.range(PipelineTable.NEW_ENTRY, PipelineTable.COPY_REPLY).forEach(flows::addMiss);
+        flows.addTables(Feature.SOURCE_NAT);
         new SourceNatLookupFlows(intent, severalSources, flows).add();
         addNewConnections();
         addTranslationChecks();
@@ -115,8 +123,7 @@ public final class SourceNatFlows {
             } else {
                 StaleTranslationFlows.add(intent.zones(), family, flows);
                 flows.add(
-                        PipelineTable.MEMBER,
-                        200,
+                        MemberPriority.FIRST_DATAGRAM,
                         Stage.FIRST.of(Headers.transport(family, Protocol.UDP)),
                         COOKIE,
                         new ActionList(SourceNatRecordFlows.begin(family, Protocol.UDP))
@@ -143,8 +150,7 @@ public final class SourceNatFlows {
         for (PipelineTable next : PipelineTable.values()) {
             if (next.id() > PipelineTable.LISTENER.id() && next.id() <= PipelineTable.SLOTS.id()) {
                 add(
-                        PipelineTable.NEW_CONNECTION,
-                        100,
+                        NewConnectionPriority.NEXT_TABLE,
                         Match.of().with(SourceNatState.NEXT_TABLE, next.id()),
                         Stage.FIRST.set(),
                         new Action.ConntrackClear(),
@@ -156,28 +162,25 @@ public final class SourceNatFlows {
     /** The userspace datapath passes a packet on untranslated if its zone is full or no port is free. */
     private void addTranslationChecks() {
         flows.add(
-                PipelineTable.SOURCE,
-                200,
+                SourcePriority.ZONE_FULL,
                 Match.of()
                         .with(
                                 Field.CT_STATE,
                                 ConntrackState.TRACKED,
                                 ConntrackState.TRACKED | ConntrackState.DESTINATION_TRANSLATED),
                 Cookie.of(Cookie.Kind.CONNTRACK_FULL, 0, 0));
-        flows.add(PipelineTable.SOURCE, 10, Match.of(), Cookie.of(Cookie.Kind.NO_SOURCE_PORT, 0, 0));
+        flows.add(SourcePriority.NO_SOURCE, Match.of(), Cookie.of(Cookie.Kind.NO_SOURCE_PORT, 0, 0));
         add(
-                PipelineTable.TRANSLATED,
-                200,
+                TranslatedPriority.FORWARD,
                 ConntrackState.valid(Match.of(), ConntrackState.SOURCE_TRANSLATED),
                 new Action.Resubmit(PipelineTable.TTL.id()));
-        flows.add(PipelineTable.TRANSLATED, 150, ConntrackState.invalid(Match.of()), NO_CONNECTION);
+        flows.add(TranslatedPriority.INVALID, ConntrackState.invalid(Match.of()), NO_CONNECTION);
         for (IpFamily family : IpFamily.values()) {
-            flows.add(PipelineTable.TRANSLATED, 140, Headers.icmp(family), NO_CONNECTION);
+            flows.add(TranslatedPriority.ICMP, Headers.icmp(family), NO_CONNECTION);
         }
         if (intent.datapath() == DatapathType.NETDEV) {
             flows.add(
-                    PipelineTable.TRANSLATED,
-                    210,
+                    TranslatedPriority.ICMPV6_REPAIR,
                     ConntrackState.valid(Headers.icmp(IpFamily.IPV6), ConntrackState.SOURCE_TRANSLATED),
                     Cookie.of(Cookie.Kind.ICMP_REPAIR, 0, PipelineTable.TTL.id()),
                     new Instruction.ApplyActions(ResponderFlows.errorToController()));
@@ -191,8 +194,7 @@ public final class SourceNatFlows {
     private void addRelease(IpFamily family) {
         for (Protocol transport : Protocol.values()) {
             flows.add(
-                    PipelineTable.KNOWN_MEMBER,
-                    10,
+                    KnownMemberPriority.RELEASE,
                     Headers.transport(family, transport),
                     Cookie.of(Cookie.Kind.RELEASE, 0, PipelineTable.KNOWN_MEMBER.id()),
                     Instruction.ApplyActions.of(
@@ -202,8 +204,7 @@ public final class SourceNatFlows {
                     goTo(PipelineTable.RELEASE));
         }
         flows.add(
-                PipelineTable.RELEASE,
-                100,
+                ReleasePriority.REPORT,
                 Headers.ip(family),
                 Cookie.of(Cookie.Kind.RELEASE, 0, PipelineTable.RELEASE.id()),
                 Instruction.ApplyActions.of(new Action.Controller(HEADER_BYTES)));
@@ -220,8 +221,7 @@ public final class SourceNatFlows {
         int buckets = sources.size() > 1 ? 1 << SourceNatState.BUCKET_BITS : sources.size();
         for (int bucket = 0; bucket < buckets; bucket++) {
             add(
-                    PipelineTable.SOURCE,
-                    100,
+                    SourcePriority.TRANSLATE,
                     buckets == 1 ? toSegment : toSegment.with(Field.REG1, bucket),
                     new Action.SetField(Field.REG1, 0),
                     translateSource(sources.get(bucket % sources.size()), PipelineTable.TRANSLATED.id()));
@@ -229,8 +229,7 @@ public final class SourceNatFlows {
         // A recorded connection has its port, which saves the recirculation for the check.
         for (Match packets : sources.isEmpty() ? List.<Match>of() : SourceNatState.midstream(family)) {
             add(
-                    PipelineTable.SOURCE,
-                    140,
+                    SourcePriority.RECORDED,
                     Registers.PATH
                             .on(SourceNatState.NATIVE)
                             .in(packets)
@@ -252,22 +251,20 @@ public final class SourceNatFlows {
     private void addRetryCheck(IpFamily family) {
         Match tcp = Headers.transport(family, Protocol.TCP);
         flows.add(
-                PipelineTable.DRAIN,
-                200,
+                DrainPriority.RETRY,
                 ConntrackState.valid(tcp, ConntrackState.NEW),
                 COOKIE,
                 Instruction.ApplyActions.of(Stage.RETRY.set()),
                 goTo(PipelineTable.KNOWN_MEMBER));
-        add(PipelineTable.SOURCE, 150, Stage.RETRY.of(tcp), Stage.RETRY_CHECKED.set(), checkMemberSide());
+        add(SourcePriority.RETRY, Stage.RETRY.of(tcp), Stage.RETRY_CHECKED.set(), checkMemberSide());
         Action again = new Action.Resubmit(PipelineTable.SOURCE.id());
         add(
-                PipelineTable.PORT_CHECK,
-                110,
+                PortCheckPriority.RETRY_WITHOUT_PORT,
                 withoutEntry(Stage.RETRY_CHECKED.of(tcp)),
                 new Action.Resubmit(PipelineTable.TRANSLATED.id()),
                 new Action.ConntrackClear(),
                 again);
-        add(PipelineTable.PORT_CHECK, 100, Stage.RETRY_CHECKED.of(tcp), new Action.ConntrackClear(), again);
+        add(PortCheckPriority.RETRY_WITH_PORT, Stage.RETRY_CHECKED.of(tcp), new Action.ConntrackClear(), again);
     }
 
     /**
@@ -279,8 +276,7 @@ public final class SourceNatFlows {
         Match udp = Headers.transport(family, Protocol.UDP);
         List<Action> pop = HeaderStack.pop(family, Protocol.UDP);
         flows.add(
-                PipelineTable.MEMBER,
-                200,
+                MemberPriority.FIRST_DATAGRAM,
                 Stage.FIRST.of(udp),
                 COOKIE,
                 new ActionList(Stage.FORKED.set(), SourceNatState.slotToBucket(severalSources))
@@ -295,8 +291,7 @@ public final class SourceNatFlows {
                         .then(checkMemberSide())
                         .apply());
         flows.add(
-                PipelineTable.PORT_CHECK,
-                120,
+                PortCheckPriority.QUEUED_COPY,
                 Stage.COPY_QUEUED.of(udp),
                 COOKIE,
                 new ActionList(HeaderStack.push(family, Protocol.UDP))
@@ -304,19 +299,17 @@ public final class SourceNatFlows {
                         .then(Stage.FORKED.set(), new Action.Conntrack(clientSide, PipelineTable.PORT_CHECK.id()))
                         .apply());
         add(
-                PipelineTable.PORT_CHECK,
-                110,
+                PortCheckPriority.COPY_WITH_CLIENT_SIDE,
                 SourceNatState.known(Stage.FORKED.of(udp)),
                 Stage.COPY_CHECKED.set(),
                 SourceNatState.commit(clientSide).with(new Nat(Nat.Side.DESTINATION, Optional.empty(), 0, 0)),
                 checkMemberSide());
         flows.add(
-                PipelineTable.PORT_CHECK,
-                110,
+                PortCheckPriority.COPY_WITHOUT_PORT,
                 withoutEntry(Stage.COPY_CHECKED.of(udp)),
                 COOKIE,
                 goTo(PipelineTable.TRANSLATED));
-        flows.add(PipelineTable.PORT_CHECK, 10, udp, COOKIE);
+        flows.add(PortCheckPriority.OTHER_COPY, udp, COOKIE);
     }
 
     private Action checkMemberSide() {
@@ -327,7 +320,7 @@ public final class SourceNatFlows {
         return packets.with(Field.CT_MARK, 0, SourceNatState.KNOWN);
     }
 
-    private void add(PipelineTable table, int priority, Match match, Action... actions) {
-        flows.add(table, priority, match, COOKIE, Instruction.ApplyActions.of(actions));
+    private void add(Priority priority, Match match, Action... actions) {
+        flows.add(priority, match, COOKIE, Instruction.ApplyActions.of(actions));
     }
 }

@@ -25,11 +25,17 @@ import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackState;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
 import io.quorumlb.ovs.pipeline.match.TcpFlags;
+import io.quorumlb.ovs.pipeline.priority.DrainPriority;
+import io.quorumlb.ovs.pipeline.priority.UnknownConnectionPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.ConnectionPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.StoredConnectionPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.UpkeepPriority;
 import java.util.List;
 
 /**
@@ -58,34 +64,31 @@ final class SourceNatLookupFlows {
             addUnknown(family);
             addUpkeep(family);
         }
-        add(PipelineTable.CONNECTION, 10, Match.of(), PipelineTable.UNKNOWN_CONNECTION);
+        add(ConnectionPriority.OTHER, Match.of(), PipelineTable.UNKNOWN_CONNECTION);
 
         // Otherwise the SYN's later datapath flows would exist once per zone.
         add(
-                PipelineTable.STORED_CONNECTION,
-                210,
+                StoredConnectionPriority.OPENING,
                 PATH.on(OPENING).match(),
                 new ActionList(ConnectionState.selectZone(0)),
                 PipelineTable.UNKNOWN_CONNECTION);
         add(
-                PipelineTable.STORED_CONNECTION,
-                200,
+                StoredConnectionPriority.NATIVE,
                 marked(PATH.on(HAS_CLIENT_SIDE).match(), ConnectionEntry.NATIVE, 0),
                 new ActionList(PATH.on(SourceNatState.NATIVE).set()),
                 PipelineTable.UPKEEP);
-        add(PipelineTable.STORED_CONNECTION, 100, marked(Match.of(), ESTABLISHED, 0), PipelineTable.STORED_SOURCE);
-        add(PipelineTable.STORED_CONNECTION, 10, Match.of(), PipelineTable.UNKNOWN_CONNECTION);
+        add(StoredConnectionPriority.ESTABLISHED, marked(Match.of(), ESTABLISHED, 0), PipelineTable.STORED_SOURCE);
+        add(StoredConnectionPriority.OTHER, Match.of(), PipelineTable.UNKNOWN_CONNECTION);
 
         if (intent.replication().filter(Replication::filling).isPresent()) {
             // A new connection could take the source port of one that is not restored yet.
-            flows.add(PipelineTable.UNKNOWN_CONNECTION, 60, Match.of(), Cookie.of(Cookie.Kind.FILLING, 0, 0));
+            flows.add(UnknownConnectionPriority.FILLING, Match.of(), Cookie.of(Cookie.Kind.FILLING, 0, 0));
         }
-        flows.add(
-                PipelineTable.UNKNOWN_CONNECTION, 50, ConntrackState.invalid(Match.of()), SourceNatFlows.NO_CONNECTION);
-        add(PipelineTable.UNKNOWN_CONNECTION, 10, Match.of(), PipelineTable.NEW_CONNECTION);
+        flows.add(UnknownConnectionPriority.INVALID, ConntrackState.invalid(Match.of()), SourceNatFlows.NO_CONNECTION);
+        add(UnknownConnectionPriority.NEW, Match.of(), PipelineTable.NEW_CONNECTION);
 
-        add(PipelineTable.UPKEEP, 10, Match.of(), PipelineTable.DRAIN);
-        add(PipelineTable.DRAIN, 10, Match.of(), PipelineTable.KNOWN_MEMBER);
+        add(UpkeepPriority.OTHER, Match.of(), PipelineTable.DRAIN);
+        add(DrainPriority.OTHER, Match.of(), PipelineTable.KNOWN_MEMBER);
     }
 
     /** Returns the action that makes this node repeat the copy of the entry that a lookup has found. */
@@ -96,21 +99,20 @@ final class SourceNatLookupFlows {
     /** The lookup in the connection table also keeps the entry of a busy connection alive. */
     private void addClientSide(IpFamily family) {
         // An expiring packet must not open a connection.
-        EgressFlows.dropExpired(PipelineTable.CONNECTION, 300, Headers.ip(family), flows);
-        add(PipelineTable.CONNECTION, 200, SourceNatState.known(Headers.icmp(family)), loadMember, PipelineTable.DRAIN);
+        EgressFlows.dropExpired(ConnectionPriority.EXPIRED, Headers.ip(family), flows);
+        add(ConnectionPriority.TRANSLATED, SourceNatState.known(Headers.icmp(family)), loadMember, PipelineTable.DRAIN);
         for (Protocol transport : Protocol.values()) {
             Match packets = Headers.transport(family, transport);
             ActionList lookUp = lookUp(transport);
             flows.add(
-                    PipelineTable.CONNECTION,
-                    200,
+                    ConnectionPriority.TRANSLATED,
                     SourceNatState.known(packets),
                     SourceNatFlows.COOKIE,
                     loadMember
                             .then(PATH.on(HAS_CLIENT_SIDE).set())
                             .then(lookUp.actions())
                             .apply());
-            flows.add(PipelineTable.CONNECTION, 100, packets, SourceNatFlows.COOKIE, lookUp.apply());
+            flows.add(ConnectionPriority.UNTRANSLATED, packets, SourceNatFlows.COOKIE, lookUp.apply());
         }
     }
 
@@ -123,8 +125,7 @@ final class SourceNatLookupFlows {
     private void addHandshake(IpFamily family) {
         Match syn = TcpFlags.syn(family);
         add(
-                PipelineTable.CONNECTION,
-                230,
+                ConnectionPriority.REUSED_PORT,
                 marked(syn, KNOWN, UNRECORDED),
                 loadMember.then(
                         PATH.on(SourceNatState.REUSING).set(),
@@ -133,22 +134,19 @@ final class SourceNatLookupFlows {
         if (intent.replication().isPresent()) {
             for (Match packets : List.of(TcpFlags.plainAck(family), TcpFlags.fin(family))) {
                 add(
-                        PipelineTable.CONNECTION,
-                        220,
+                        ConnectionPriority.RECORD_HANDSHAKE,
                         marked(packets, KNOWN | UNRECORDED, 0),
                         loadMember.then(SourceNatRecordFlows.begin(family, Protocol.TCP)),
                         PipelineTable.DRAIN);
             }
         }
         add(
-                PipelineTable.CONNECTION,
-                210,
+                ConnectionPriority.UNRECORDED,
                 marked(Headers.transport(family, Protocol.TCP), KNOWN | UNRECORDED, 0),
                 loadMember,
                 PipelineTable.DRAIN);
         flows.add(
-                PipelineTable.CONNECTION,
-                110,
+                ConnectionPriority.SYN,
                 syn,
                 SourceNatFlows.COOKIE,
                 new ActionList(PATH.on(OPENING).set())
@@ -163,14 +161,12 @@ final class SourceNatLookupFlows {
     private void addDuplicateSyn(IpFamily family) {
         Match tcp = Headers.transport(family, Protocol.TCP);
         flows.add(
-                PipelineTable.STORED_CONNECTION,
-                220,
+                StoredConnectionPriority.DUPLICATE_SYN,
                 marked(PATH.on(OPENING).in(tcp), ESTABLISHED, CLOSED | SYN_SEEN),
                 SourceNatFlows.COOKIE,
                 new ActionList(SourceNatState.changeMark(TABLE_ZONE, SYN_SEEN, SYN_SEEN)).apply());
         add(
-                PipelineTable.UPKEEP,
-                110,
+                UpkeepPriority.CLEAR_SYN_SEEN,
                 marked(tcp, SYN_SEEN, 0),
                 new ActionList(SourceNatState.changeMark(TABLE_ZONE, CARRIED, CARRIED | SYN_SEEN)),
                 PipelineTable.DRAIN);
@@ -181,45 +177,42 @@ final class SourceNatLookupFlows {
         RegisterFlags translatable = PATH.on(HAS_CLIENT_SIDE);
         ActionList forget = new ActionList(new Action.ConntrackClear());
         add(
-                PipelineTable.UNKNOWN_CONNECTION,
-                200,
+                UnknownConnectionPriority.TRANSLATED,
                 translatable.in(Headers.transport(family, Protocol.TCP)),
                 forget,
                 PipelineTable.DRAIN);
         add(
-                PipelineTable.UNKNOWN_CONNECTION,
-                200,
+                UnknownConnectionPriority.TRANSLATED,
                 translatable.in(Headers.transport(family, Protocol.UDP)),
                 forget.then(SourceNatRecordFlows.begin(family, Protocol.UDP)),
                 PipelineTable.DRAIN);
         // The controller gets every error too, so this drop is not counted.
-        flows.add(PipelineTable.UNKNOWN_CONNECTION, 100, Headers.icmp(family), SourceNatFlows.COOKIE);
+        flows.add(UnknownConnectionPriority.ICMP, Headers.icmp(family), SourceNatFlows.COOKIE);
     }
 
     private void addUpkeep(IpFamily family) {
         var close = new ActionList(new Action.Clone(SourceNatRecordFlows.close()));
         for (Match ending : TcpFlags.finOrRst(family)) {
-            add(PipelineTable.UPKEEP, 200, marked(ending, 0, CLOSED), close, PipelineTable.DRAIN);
+            add(UpkeepPriority.CLOSE, marked(ending, 0, CLOSED), close, PipelineTable.DRAIN);
         }
         // Copies expire at different times, and the node that gets the replies may have lost its own.
         add(
-                PipelineTable.UPKEEP,
-                120,
+                UpkeepPriority.REPEAT_UDP,
                 marked(Headers.transport(family, Protocol.UDP), 0, CARRIED | ConnectionEntry.NATIVE),
                 new ActionList(new Action.Clone(SourceNatRecordFlows.repeat())),
                 PipelineTable.DRAIN);
         Match ip = Headers.ip(family);
-        add(PipelineTable.UPKEEP, 100, marked(ip, 0, CARRIED), new ActionList(markCarried()), PipelineTable.DRAIN);
+        add(UpkeepPriority.MARK_CARRIED, marked(ip, 0, CARRIED), new ActionList(markCarried()), PipelineTable.DRAIN);
         // The member takes new connections again.
         var uncount = new ActionList(SourceNatState.changeMark(TABLE_ZONE, 0, COUNTED));
-        add(PipelineTable.DRAIN, 20, marked(ip, COUNTED, 0), uncount, PipelineTable.KNOWN_MEMBER);
+        add(DrainPriority.UNCOUNT, marked(ip, COUNTED, 0), uncount, PipelineTable.KNOWN_MEMBER);
     }
 
-    private void add(PipelineTable table, int priority, Match match, PipelineTable next) {
-        flows.add(table, priority, match, SourceNatFlows.COOKIE, goTo(next));
+    private void add(Priority priority, Match match, PipelineTable next) {
+        flows.add(priority, match, SourceNatFlows.COOKIE, goTo(next));
     }
 
-    private void add(PipelineTable table, int priority, Match match, ActionList actions, PipelineTable next) {
-        flows.add(table, priority, match, SourceNatFlows.COOKIE, actions.apply(), goTo(next));
+    private void add(Priority priority, Match match, ActionList actions, PipelineTable next) {
+        flows.add(priority, match, SourceNatFlows.COOKIE, actions.apply(), goTo(next));
     }
 }

@@ -11,7 +11,6 @@ import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
-import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Nat;
@@ -23,7 +22,6 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
-import io.quorumlb.ovs.pipeline.layout.DrainCounters;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Registers;
@@ -31,7 +29,13 @@ import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackMark;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.TcpFlags;
+import io.quorumlb.ovs.pipeline.priority.DrainPriority;
+import io.quorumlb.ovs.pipeline.priority.MemberPriority;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.CopyDestinationPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.KnownMemberPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.StoredMemberPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.TranslatedPriority;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.Stage;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,8 +45,6 @@ import java.util.function.UnaryOperator;
 
 /** The flows that a {@code source_nat} pool needs for each member: to open, keep and count its connections. */
 final class SourceNatMemberFlows {
-    private static final int MEMBER = 100;
-
     private final SwitchIntent intent;
     private final ServedPool pool;
     private final boolean severalSources;
@@ -112,8 +114,7 @@ final class SourceNatMemberFlows {
             Action mark =
                     new Action.SetField(Field.CT_MARK, SourceNatState.KNOWN | member.id(), SourceNatState.KNOWN_MEMBER);
             flows.add(
-                    PipelineTable.KNOWN_MEMBER,
-                    MEMBER,
+                    KnownMemberPriority.MEMBER,
                     requests,
                     cookie(Cookie.Kind.MEMBER, member),
                     prepare.then(SourceNatState.commit(zone, mark).with(toMember))
@@ -130,8 +131,7 @@ final class SourceNatMemberFlows {
     /** Accepts the member's entries in the connection table. */
     private void addCopies(ServedListener listener, ServedMember member) {
         flows.add(
-                PipelineTable.STORED_MEMBER,
-                MEMBER,
+                StoredMemberPriority.MEMBER,
                 Match.of()
                         .with(Field.REG3, listener.id())
                         .with(Field.CT_MARK, member.id(), ConntrackMark.MEMBER)
@@ -144,8 +144,7 @@ final class SourceNatMemberFlows {
 
     private void addRewrite(Match requests, Protocol transport, ServedMember member, int port) {
         flows.add(
-                PipelineTable.COPY_DESTINATION,
-                MEMBER,
+                CopyDestinationPriority.MEMBER,
                 requests,
                 cookie(Cookie.Kind.SOURCE_NAT, member),
                 new ActionList(Headers.setDestination(member.address()))
@@ -171,8 +170,8 @@ final class SourceNatMemberFlows {
         Instruction next = goTo(PipelineTable.KNOWN_MEMBER);
         UnaryOperator<Match> ofMember =
                 packets -> packets.with(Field.REG2, member.id()).with(Field.REG3, listener.id());
-        flows.add(PipelineTable.DRAIN, MEMBER, ofMember.apply(SlotSets.ofPool(pool.id())), cookie, next);
-        flows.add(PipelineTable.DRAIN, DrainCounters.OLDER, ofMember.apply(Match.of()), cookie, next);
+        flows.add(DrainPriority.CURRENT_POOL, ofMember.apply(SlotSets.ofPool(pool.id())), cookie, next);
+        flows.add(DrainPriority.OLDER, ofMember.apply(Match.of()), cookie, next);
     }
 
     private boolean failsOpen(ServedListener listener) {
@@ -193,7 +192,7 @@ final class SourceNatMemberFlows {
                         new Action.Conntrack(zone, next, true, record).with(toMember))
                 .apply();
         flows.add(new Flow(
-                new FlowKey(PipelineTable.MEMBER.id(), MEMBER, requests),
+                MemberPriority.MEMBER.key(requests),
                 cookie(Cookie.Kind.MEMBER, member),
                 checked ? List.of(commit) : List.of(commit, goTo(PipelineTable.SOURCE))));
     }
@@ -203,16 +202,14 @@ final class SourceNatMemberFlows {
         IpFamily family = member.address().family();
         // Linux translates an ICMP error from the client's side only with a commit.
         flows.add(
-                PipelineTable.KNOWN_MEMBER,
-                MEMBER,
+                KnownMemberPriority.MEMBER,
                 Headers.icmp(family).with(Field.REG2, member.id()),
                 cookie(Cookie.Kind.SOURCE_NAT, member),
                 Instruction.ApplyActions.of(
                         toSegment, SourceNatState.commit(zone).with(Nat.EXISTING)),
                 goTo(PipelineTable.SOURCE));
         flows.add(
-                PipelineTable.TRANSLATED,
-                MEMBER,
+                TranslatedPriority.NO_PORT,
                 Match.of().with(Field.REG2, member.id()),
                 cookie(Cookie.Kind.NO_SOURCE_PORT, member));
         if (leaving.contains(member.id())) {
@@ -232,12 +229,11 @@ final class SourceNatMemberFlows {
         IpFamily family = member.address().family();
         for (Match ending : TcpFlags.finOrRst(family)) {
             Match counted = SourceNatState.marked(ending, ConnectionState.COUNTED, ConnectionState.CLOSED);
-            flows.add(PipelineTable.DRAIN, DrainCounters.ENDED, counted.with(Field.REG2, member.id()), counter, next);
+            flows.add(DrainPriority.ENDED, counted.with(Field.REG2, member.id()), counter, next);
         }
-        flows.add(PipelineTable.DRAIN, DrainCounters.HEARD, Stage.FIRST_IN_DRAIN.of(ofMember), counter, next);
+        flows.add(DrainPriority.SEEN, Stage.FIRST_IN_DRAIN.of(ofMember), counter, next);
         flows.add(
-                PipelineTable.DRAIN,
-                DrainCounters.LEAVING,
+                DrainPriority.MARK_COUNTED,
                 SourceNatState.marked(
                                 TcpFlags.plainAck(family),
                                 ConnectionState.ESTABLISHED,
@@ -253,12 +249,7 @@ final class SourceNatMemberFlows {
                                 List.of(new Action.SetField(
                                         Field.CT_MARK, ConnectionState.COUNTED, ConnectionState.COUNTED)))));
         // This traffic keeps the handover open, and with it the flows of a deleted member.
-        flows.add(
-                PipelineTable.DRAIN,
-                DrainCounters.OLDER,
-                ofMember,
-                Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0),
-                next);
+        flows.add(DrainPriority.OLDER, ofMember, Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0), next);
     }
 
     private long cookie(Cookie.Kind kind, ServedMember member) {

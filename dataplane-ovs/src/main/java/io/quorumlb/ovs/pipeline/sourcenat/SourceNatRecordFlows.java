@@ -30,6 +30,9 @@ import io.quorumlb.ovs.pipeline.match.ConntrackState;
 import io.quorumlb.ovs.pipeline.match.HeaderStack;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.TcpFlags;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.NewEntryPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.NewLabelPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.TranslatedPriority;
 import java.util.List;
 
 /**
@@ -87,15 +90,14 @@ final class SourceNatRecordFlows {
     static void add(SwitchIntent intent, FlowList flows) {
         // Linux abandons the remaining actions if it cannot commit an entry, so the packet leaves first.
         flows.add(
-                PipelineTable.TRANSLATED,
-                205,
+                TranslatedPriority.RECORD,
                 ConntrackState.valid(
                         PATH.on(RECORD).off(SourceNatState.TRACED).match(), ConntrackState.SOURCE_TRANSLATED),
                 COOKIE,
                 new ActionList(new ActionList(call(PipelineTable.TTL)).cloned()).apply(),
                 goTo(PipelineTable.NEW_LABEL));
         // The source address has been removed from the segment.
-        flows.add(PipelineTable.NEW_LABEL, 10, Match.of(), COOKIE);
+        flows.add(NewLabelPriority.OTHER, Match.of(), COOKIE);
         for (IpFamily family : IpFamily.values()) {
             intent.segments().values().forEach(segment -> addLabel(segment, family, flows));
             // Only after the write, so that no later packet finds the entry of an earlier connection.
@@ -104,18 +106,16 @@ final class SourceNatRecordFlows {
             ActionList open = write(CARRIED, ConnectionState.REPLACE, CopyKind.OPEN);
             ActionList close = write(CLOSED, ConnectionState.CLOSE, CopyKind.CLOSE);
             flows.add(
-                    PipelineTable.NEW_ENTRY,
-                    100,
+                    NewEntryPriority.WRITE,
                     TcpFlags.fin(family),
                     COOKIE,
                     close.then(recorded).apply());
             flows.add(
-                    PipelineTable.NEW_ENTRY,
-                    100,
+                    NewEntryPriority.WRITE,
                     TcpFlags.plainAck(family),
                     COOKIE,
                     open.then(recorded).apply());
-            flows.add(PipelineTable.NEW_ENTRY, 100, Headers.transport(family, Protocol.UDP), COOKIE, open.apply());
+            flows.add(NewEntryPriority.WRITE, Headers.transport(family, Protocol.UDP), COOKIE, open.apply());
         }
     }
 
@@ -123,8 +123,7 @@ final class SourceNatRecordFlows {
         for (IpAddress source : SourceNatState.sources(segment, family)) {
             for (Protocol transport : Protocol.values()) {
                 flows.add(
-                        PipelineTable.NEW_LABEL,
-                        100,
+                        NewLabelPriority.SOURCE,
                         Headers.from(Headers.transport(family, transport), source),
                         COOKIE,
                         new ActionList(
@@ -141,8 +140,7 @@ final class SourceNatRecordFlows {
                             Headers.ip(family), segment.prefixes().get(family))
                     .with(Field.IN_PORT, segment.port().number());
             flows.add(
-                    PipelineTable.NEW_ENTRY,
-                    200,
+                    NewEntryPriority.ON_LINK,
                     PATH.on(RECORD).in(neighbours),
                     COOKIE,
                     new ActionList(

@@ -29,8 +29,8 @@ import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.layout.Registers;
-import io.quorumlb.ovs.pipeline.layout.TrafficPriority;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackMark;
 import io.quorumlb.ovs.pipeline.match.ConntrackState;
@@ -39,6 +39,13 @@ import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.PortBlocks;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
 import io.quorumlb.ovs.pipeline.match.TcpFlags;
+import io.quorumlb.ovs.pipeline.priority.ClientHopPriority;
+import io.quorumlb.ovs.pipeline.priority.IngressPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.ClientReplyPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.CopyReplyPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.MemberReplyPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.MemberResetPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.ReplyUpkeepPriority;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.Stage;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -52,12 +59,6 @@ import java.util.TreeMap;
  * without NAT entries is rewritten from its {@linkplain SourceNatCopyFlows reply entry}.
  */
 public final class SourceNatReplyFlows {
-    /** In table 0: below the responders and the fragment drop, above the drop of other traffic to a gateway address. */
-    private static final int TO_SOURCE = 915;
-
-    private static final int ON_LINK = 110;
-    private static final int ROUTED = 100;
-
     private SourceNatReplyFlows() {}
 
     static void addShared(SwitchIntent intent, List<ServedListener> listeners, FlowList flows) {
@@ -68,20 +69,19 @@ public final class SourceNatReplyFlows {
         listeners.forEach(listener -> addCopies(intent, listener, flows));
         for (IpFamily family : IpFamily.values()) {
             flows.add(
-                    PipelineTable.MEMBER_REPLY,
-                    100,
+                    MemberReplyPriority.TRANSLATED,
                     ConntrackState.valid(Headers.ip(family), ConntrackState.REPLY)
                             .with(Field.CT_MARK, SourceNatState.KNOWN, SourceNatState.KNOWN),
                     SourceNatFlows.COOKIE,
                     untranslate(intent.zones().clientSide(), PipelineTable.CLIENT_REPLY));
             addErrors(intent, family, flows);
             addUpkeep(intent, family, flows);
-            EgressFlows.dropExpired(PipelineTable.CLIENT_HOP, family, flows);
+            EgressFlows.dropExpired(ClientHopPriority.EXPIRED, Headers.ip(family), flows);
             addClientHops(intent, family, flows);
         }
         addRoutes(intent, flows);
-        flows.add(PipelineTable.MEMBER_RESET, 10, Match.of(), SourceNatFlows.COOKIE);
-        add(PipelineTable.COPY_REPLY, 10, Match.of(), new ActionList(call(PipelineTable.CLIENT_REPLY)), flows);
+        flows.add(MemberResetPriority.OTHER, Match.of(), SourceNatFlows.COOKIE);
+        add(CopyReplyPriority.OTHER, Match.of(), new ActionList(call(PipelineTable.CLIENT_REPLY)), flows);
     }
 
     /**
@@ -93,10 +93,9 @@ public final class SourceNatReplyFlows {
             Port port = segment.port();
             segment.relayed().forEach((source, preferredOwner) -> {
                 Match packets = Headers.to(IngressFlows.toNode(port, source.family()), source);
-                EgressFlows.dropExpired(PipelineTable.INGRESS, TO_SOURCE + 1, packets, flows);
+                EgressFlows.dropExpired(IngressPriority.RELAY_EXPIRED, packets, flows);
                 flows.add(
-                        PipelineTable.INGRESS,
-                        TO_SOURCE,
+                        IngressPriority.TO_SOURCE,
                         packets,
                         Cookie.of(Cookie.Kind.PEER, 0, 0),
                         forward(port, Optional.of(preferredOwner)));
@@ -105,27 +104,31 @@ public final class SourceNatReplyFlows {
     }
 
     private static void addSource(SwitchIntent intent, Port port, IpAddress source, FlowList flows) {
-        addLookUps(intent, port, source, TO_SOURCE, Headers.transport(source.family(), Protocol.TCP), flows);
+        addLookUps(
+                intent,
+                port,
+                source,
+                IngressPriority.TO_SOURCE,
+                Headers.transport(source.family(), Protocol.TCP),
+                flows);
     }
 
     /** A SYN-ACK belongs to no recorded connection, even if an earlier one from its source port still has an entry. */
     private static void addPeerSource(SwitchIntent intent, Port port, IpAddress source, FlowList flows) {
-        addLookUps(intent, port, source, TO_SOURCE + 2, TcpFlags.withoutSyn(source.family()), flows);
+        addLookUps(intent, port, source, IngressPriority.TO_PEER_SOURCE, TcpFlags.withoutSyn(source.family()), flows);
         add(
-                PipelineTable.MEMBER_REPLY,
-                50,
+                MemberReplyPriority.PEER_SOURCE,
                 Headers.to(Headers.ip(source.family()), source),
                 new ActionList(Stage.LOOKED_UP.set(), call(PipelineTable.INGRESS)),
                 flows);
     }
 
     private static void addLookUps(
-            SwitchIntent intent, Port port, IpAddress source, int priority, Match tcp, FlowList flows) {
+            SwitchIntent intent, Port port, IpAddress source, Priority priority, Match tcp, FlowList flows) {
         List<Match> kinds = new ArrayList<>(ResponderFlows.errors(source.family()));
         kinds.addAll(List.of(tcp, Headers.transport(source.family(), Protocol.UDP)));
         for (Match kind : kinds) {
             flows.add(
-                    PipelineTable.INGRESS,
                     priority,
                     Stage.NONE
                             .of(Headers.to(kind, source))
@@ -151,8 +154,7 @@ public final class SourceNatReplyFlows {
                         Headers.sourcePort(transport), listener.singlePort().getAsInt()));
             }
             add(
-                    PipelineTable.MEMBER_REPLY,
-                    90,
+                    MemberReplyPriority.COPIED,
                     ConntrackState.valid(Headers.transport(family, transport), 0)
                             .with(Field.CT_MARK, (long) listener.id() << Short.SIZE, 0xffffL << Short.SIZE),
                     rewrite.then(copied(intent, listener.vip()))
@@ -171,25 +173,26 @@ public final class SourceNatReplyFlows {
 
     /** A reply keeps the connection's entry alive, and a reset closes it. A TCP client's ACKs do the former anyway. */
     private static void addUpkeep(SwitchIntent intent, IpFamily family, FlowList flows) {
-        PipelineTable table = PipelineTable.REPLY_UPKEEP;
         Action send = call(PipelineTable.CLIENT_HOP);
         Action sendFirst = new ActionList(send).cloned();
         RegisterFlags copied = PATH.on(SourceNatState.COPIED);
         ActionList copy = new ActionList(SourceNatState.toClientMac());
         Match reset = TcpFlags.rst(family);
-        add(table, 220, copied.in(reset), copy.then(sendFirst, call(PipelineTable.MEMBER_RESET)), flows);
         add(
-                table,
-                210,
+                ReplyUpkeepPriority.COPIED_RESET,
+                copied.in(reset),
+                copy.then(sendFirst, call(PipelineTable.MEMBER_RESET)),
+                flows);
+        add(
+                ReplyUpkeepPriority.MARK_CARRIED,
                 SourceNatState.marked(copied.in(Headers.ip(family)), 0, ConnectionState.CARRIED),
                 copy.then(sendFirst, SourceNatLookupFlows.markCarried()),
                 flows);
-        add(table, 200, copied.match(), copy.then(send), flows);
+        add(ReplyUpkeepPriority.COPIED, copied.match(), copy.then(send), flows);
 
         ActionList translated = new ActionList(SourceNatState.toClient());
         add(
-                table,
-                110,
+                ReplyUpkeepPriority.RESET,
                 reset,
                 translated
                         .then(sendFirst, PATH.on(SourceNatState.NATIVE).set())
@@ -197,8 +200,7 @@ public final class SourceNatReplyFlows {
                         .then(ConnectionState.lookUp(PipelineTable.MEMBER_RESET)),
                 flows);
         add(
-                table,
-                110,
+                ReplyUpkeepPriority.UDP,
                 Headers.transport(family, Protocol.UDP),
                 translated
                         .then(ConnectionState.selectZone(intent, Field.UDP_DST))
@@ -207,17 +209,16 @@ public final class SourceNatReplyFlows {
                                         Action.Conntrack.ZONE_IN_REGISTER, Action.Conntrack.NO_RECIRCULATION),
                                 send),
                 flows);
-        add(table, 100, Match.of(), translated.then(send), flows);
+        add(ReplyUpkeepPriority.OTHER, Match.of(), translated.then(send), flows);
         add(
-                PipelineTable.MEMBER_RESET,
-                100,
+                MemberResetPriority.CLOSE,
                 SourceNatState.marked(reset, ConnectionState.ESTABLISHED, ConnectionState.CLOSED),
                 new ActionList(HeaderStack.reverse(family, Protocol.TCP)).then(SourceNatRecordFlows.close()),
                 flows);
     }
 
-    private static void add(PipelineTable table, int priority, Match match, ActionList actions, FlowList flows) {
-        flows.add(table, priority, match, SourceNatFlows.COOKIE, actions.apply());
+    private static void add(Priority priority, Match match, ActionList actions, FlowList flows) {
+        flows.add(priority, match, SourceNatFlows.COOKIE, actions.apply());
     }
 
     private static Instruction untranslate(int zone, PipelineTable next) {
@@ -235,22 +236,20 @@ public final class SourceNatReplyFlows {
         if (listener.traffic() instanceof Traffic.Ports(var _, PortRange(int first, int last), var _)) {
             for (PortBlocks.Block block : PortBlocks.of(first, last)) {
                 flows.add(
-                        PipelineTable.CLIENT_REPLY,
-                        first == last ? TrafficPriority.SINGLE : TrafficPriority.RANGE,
+                        first == last ? ClientReplyPriority.SINGLE_PORT : ClientReplyPriority.PORT_RANGE,
                         replies.with(Headers.sourcePort(transport), block.port(), block.mask()),
                         cookie,
                         toClient);
             }
         } else {
-            flows.add(PipelineTable.CLIENT_REPLY, TrafficPriority.ALL_PORTS, replies, cookie, toClient);
+            flows.add(ClientReplyPriority.ALL_PORTS, replies, cookie, toClient);
         }
     }
 
     private static void addErrors(SwitchIntent intent, IpFamily family, FlowList flows) {
         Match related = ConntrackState.valid(Headers.icmp(family), ConntrackState.RELATED | ConntrackState.REPLY);
         flows.add(
-                PipelineTable.CLIENT_REPLY,
-                TrafficPriority.ERROR + 1,
+                ClientReplyPriority.COPIED_ERROR,
                 PATH.on(SourceNatState.COPIED).in(related),
                 SourceNatFlows.COOKIE,
                 goTo(PipelineTable.REPLY_UPKEEP));
@@ -259,15 +258,13 @@ public final class SourceNatReplyFlows {
         if (family == IpFamily.IPV6 && intent.datapath() == DatapathType.NETDEV) {
             actions.addAll(ResponderFlows.errorToController());
             flows.add(
-                    PipelineTable.CLIENT_REPLY,
-                    TrafficPriority.ERROR,
+                    ClientReplyPriority.ICMP_ERROR,
                     errors,
                     Cookie.of(Cookie.Kind.ICMP_REPAIR, 0, PipelineTable.CLIENT_HOP.id()),
                     new Instruction.ApplyActions(actions));
         } else {
             flows.add(
-                    PipelineTable.CLIENT_REPLY,
-                    TrafficPriority.ERROR,
+                    ClientReplyPriority.ICMP_ERROR,
                     errors,
                     SourceNatFlows.COOKIE,
                     new Instruction.ApplyActions(actions),
@@ -286,10 +283,9 @@ public final class SourceNatReplyFlows {
             Port port = segment.port();
             Optional.ofNullable(segment.prefixes().get(family)).ifPresent(prefix -> {
                 Match neighbours = Headers.toNetwork(Headers.ip(family), prefix);
-                addHop(ON_LINK, neighbours, port, Optional.empty(), flows);
+                addHop(ClientHopPriority.ON_LINK, neighbours, port, Optional.empty(), flows);
                 add(
-                        PipelineTable.COPY_REPLY,
-                        100,
+                        CopyReplyPriority.ON_LINK,
                         neighbours.with(Field.CT_LABEL, SourceNatRecordFlows.ON_LINK, SourceNatRecordFlows.ON_LINK),
                         new ActionList(
                                 new Action.SetField(Registers.OUT_PORT, port.number()),
@@ -300,19 +296,14 @@ public final class SourceNatReplyFlows {
             if (port.number() == uplink.number()) {
                 uplinkRouter = uplinkRouter.or(() -> router);
             } else {
-                addHop(ROUTED, Headers.ip(family), port, router, flows);
+                addHop(ClientHopPriority.ROUTER, Headers.ip(family), port, router, flows);
             }
         }
-        addHop(ROUTED, Headers.ip(family), uplink, uplinkRouter, flows);
+        addHop(ClientHopPriority.ROUTER, Headers.ip(family), uplink, uplinkRouter, flows);
     }
 
-    private static void addHop(int priority, Match clients, Port port, Optional<MacAddress> hop, FlowList flows) {
-        flows.add(
-                PipelineTable.CLIENT_HOP,
-                priority,
-                clients.with(Registers.OUT_PORT, port.number()),
-                SourceNatFlows.COOKIE,
-                forward(port, hop));
+    private static void addHop(Priority priority, Match clients, Port port, Optional<MacAddress> hop, FlowList flows) {
+        flows.add(priority, clients.with(Registers.OUT_PORT, port.number()), SourceNatFlows.COOKIE, forward(port, hop));
     }
 
     /** Returns the instruction that forwards to a next hop; without one, the Ethernet destination stays. */
@@ -331,6 +322,7 @@ public final class SourceNatReplyFlows {
             ClientRouteFlows.forEach(
                     intent,
                     port,
+                    ClientHopPriority.ROUTE,
                     (route, priority) ->
                             addHop(priority, ClientRouteFlows.clients(route), port, route.router(), flows));
         }

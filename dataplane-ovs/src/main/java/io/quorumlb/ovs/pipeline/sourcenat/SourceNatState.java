@@ -21,7 +21,6 @@ import java.util.List;
 
 /** The layout of source NAT's conntrack marks, labels and registers, with the matches and actions that use them. */
 final class SourceNatState {
-
     /** The table at which a packet of a new connection continues. */
     static final Field NEXT_TABLE = Field.REG13;
 

@@ -19,6 +19,8 @@ import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackState;
 import io.quorumlb.ovs.pipeline.match.TcpFlags;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.MemberReplyPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.TranslatedPriority;
 import java.util.List;
 
 /**
@@ -43,13 +45,12 @@ final class StaleTranslationFlows {
         var markAndForward =
                 new ActionList(SourceNatState.changeMark(zones.memberSide(), REUSED, REUSED), call(PipelineTable.TTL));
         for (Match syn : List.of(oldClientSide, oldMemberSide)) {
-            flows.add(PipelineTable.TRANSLATED, 207, syn, SourceNatFlows.COOKIE, markAndForward.apply());
+            flows.add(TranslatedPriority.STALE_ENTRY, syn, SourceNatFlows.COOKIE, markAndForward.apply());
         }
         Action untranslate =
                 new Action.Conntrack(zones.clientSide(), Action.Conntrack.NO_RECIRCULATION).with(Nat.EXISTING);
         flows.add(
-                PipelineTable.MEMBER_REPLY,
-                110,
+                MemberReplyPriority.STALE_SYN_ACK,
                 ConntrackState.valid(TcpFlags.synAck(family), ConntrackState.REPLY)
                         .with(Field.CT_MARK, KNOWN | REUSED, KNOWN | REUSED),
                 SourceNatFlows.COOKIE,

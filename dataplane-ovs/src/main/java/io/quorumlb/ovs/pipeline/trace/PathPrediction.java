@@ -24,7 +24,6 @@ import java.util.TreeSet;
 
 /** Predicts the path of a client's packet from the slot formula and the intent's tables. */
 final class PathPrediction {
-
     private PathPrediction() {}
 
     /** @param traced the member that the switch chose, which only matters with client affinity */

@@ -31,7 +31,9 @@ import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.TcpFlags;
+import io.quorumlb.ovs.pipeline.priority.DecisionPriority;
 import java.util.stream.Stream;
 
 /** Table 83: chooses a tracked packet's member, and what to write into the connection table. */
@@ -49,26 +51,32 @@ public final class ConnectionDecisionFlows {
             table.addSyn(intent.datapath(), TcpFlags.syn(family));
             for (Match end : TcpFlags.finOrRst(family)) {
                 table.add(
-                        110,
+                        DecisionPriority.CLOSE,
                         FLAGS.on(KNOWN).off(CLOSED).in(end),
                         FLAGS.on(CLOSED).set(),
                         write(CLOSE, CopyKind.CLOSE));
             }
-            table.add(100, FLAGS.on(KNOWN).off(ESTABLISHED | CLOSED).in(TcpFlags.plainAck(family)), establish());
-            table.addPrevious(30, TcpFlags.plainAck(family), FLAGS.on(ADOPTABLE).set());
+            table.add(
+                    DecisionPriority.ESTABLISH,
+                    FLAGS.on(KNOWN).off(ESTABLISHED | CLOSED).in(TcpFlags.plainAck(family)),
+                    establish());
+            table.addPrevious(
+                    DecisionPriority.ADOPTABLE_ACK,
+                    TcpFlags.plainAck(family),
+                    FLAGS.on(ADOPTABLE).set());
         }
         table.add(
-                90,
+                DecisionPriority.MARK_CARRIED,
                 FLAGS.on(KNOWN | ESTABLISHED).off(CARRIED).match(),
                 FLAGS.on(CARRIED).set(),
                 write(MARK));
-        table.add(80, FLAGS.on(KNOWN).match());
+        table.add(DecisionPriority.KNOWN, FLAGS.on(KNOWN).match());
         if (replication.filling()) {
-            flows.add(PipelineTable.DECISION, 70, FLAGS.off(RELEASED).match(), Cookie.of(Cookie.Kind.FILLING, 0, 0));
+            flows.add(DecisionPriority.FILLING, FLAGS.off(RELEASED).match(), Cookie.of(Cookie.Kind.FILLING, 0, 0));
         }
-        table.addPrevious(60, FLAGS.on(UDP | LEARNING).match(), establish());
-        table.add(50, FLAGS.on(UDP).match(), establish());
-        table.addPrevious(10, Match.of());
+        table.addPrevious(DecisionPriority.OLDER_UDP, FLAGS.on(UDP | LEARNING).match(), establish());
+        table.add(DecisionPriority.NEW_UDP, FLAGS.on(UDP).match(), establish());
+        table.addPrevious(DecisionPriority.OTHER, Match.of());
     }
 
     public static Action[] establish() {
@@ -77,18 +85,17 @@ public final class ConnectionDecisionFlows {
 
     /** A repeated SYN follows the first one. Its entry is not copied, so a flood fills no peer's table. */
     private void addSyn(DatapathType datapath, Match syn) {
-        add(150, FLAGS.on(KNOWN).in(syn));
-        add(140, syn.with(MEMBER, 0));
+        add(DecisionPriority.KNOWN_SYN, FLAGS.on(KNOWN).in(syn));
+        add(DecisionPriority.SYN_WITHOUT_MEMBER, syn.with(MEMBER, 0));
         if (datapath == DatapathType.SYSTEM) {
             // Linux drops the SYN if its table is full.
-            add(120, syn, write(OPEN));
+            add(DecisionPriority.NEW_SYN, syn, write(OPEN));
             return;
         }
         // A full zone takes no entry. The connection's later packets will go to the previous owner, so the SYN must.
-        addPrevious(130, FLAGS.on(OPENED).in(syn));
+        addPrevious(DecisionPriority.UNRECORDED_SYN, FLAGS.on(OPENED).in(syn));
         flows.add(
-                PipelineTable.DECISION,
-                120,
+                DecisionPriority.NEW_SYN,
                 syn,
                 ConnectionState.sharedCookie(),
                 Instruction.ApplyActions.of(
@@ -97,9 +104,9 @@ public final class ConnectionDecisionFlows {
                         ConnectionState.commit(PipelineTable.ENTRY.id(), false)));
     }
 
-    /** Adds two flows that choose the previous owner if there is one. */
-    public void addPrevious(int priority, Match match, Action... more) {
-        add(priority + 1, match.with(PREVIOUS, 0), more);
+    /** Adds two flows that choose the previous owner if there is one. The priority is a range of two. */
+    public void addPrevious(Priority priority, Match match, Action... more) {
+        add(priority.plus(1), match.with(PREVIOUS, 0), more);
         add(
                 priority,
                 match,
@@ -107,10 +114,9 @@ public final class ConnectionDecisionFlows {
                         .toArray(Action[]::new));
     }
 
-    public void add(int priority, Match match, Action... actions) {
+    public void add(Priority priority, Match match, Action... actions) {
         Instruction next = goTo(PipelineTable.COMPARISON);
         flows.add(
-                PipelineTable.DECISION,
                 priority,
                 match,
                 ConnectionState.sharedCookie(),

@@ -26,6 +26,9 @@ import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.TcpFlags;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
+import io.quorumlb.ovs.pipeline.tracking.Priorities.EntryPriority;
+import io.quorumlb.ovs.pipeline.tracking.Priorities.LookupPriority;
+import io.quorumlb.ovs.pipeline.tracking.Priorities.PoolPriority;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -39,9 +42,9 @@ final class ConnectionLookupFlows {
     static void addShared(SwitchIntent intent, FlowList flows) {
         long cookie = ConnectionState.sharedCookie();
         Instruction untracked = Instruction.ApplyActions.of(call(PipelineTable.MEMBER));
-        flows.add(PipelineTable.POOL, 10, Match.of(), cookie, untracked);
-        flows.add(PipelineTable.LOOKUP, 200, FLAGS.on(RELEASED).match(), cookie, goTo(PipelineTable.DECISION));
-        flows.add(PipelineTable.LOOKUP, 10, Match.of(), cookie, untracked);
+        flows.add(PoolPriority.OTHER, Match.of(), cookie, untracked);
+        flows.add(LookupPriority.RELEASED, FLAGS.on(RELEASED).match(), cookie, goTo(PipelineTable.DECISION));
+        flows.add(LookupPriority.OTHER, Match.of(), cookie, untracked);
         for (IpFamily family : IpFamily.values()) {
             for (Protocol protocol : Protocol.values()) {
                 List<Action> actions = new ArrayList<>(ConnectionState.selectZone(intent, protocol));
@@ -49,21 +52,19 @@ final class ConnectionLookupFlows {
                 actions.add((protocol == Protocol.UDP ? FLAGS.on(UDP) : FLAGS.off(UDP)).set());
                 actions.add(ConnectionState.lookUp(PipelineTable.ENTRY));
                 flows.add(
-                        PipelineTable.LOOKUP,
-                        100,
+                        LookupPriority.TCP_OR_UDP,
                         Headers.transport(family, protocol),
                         cookie,
                         new Instruction.ApplyActions(actions));
             }
             // The client has reused the port of a closed connection.
             flows.add(
-                    PipelineTable.ENTRY,
-                    200,
+                    EntryPriority.REUSED_PORT,
                     TcpFlags.syn(family).with(Field.CT_MARK, CLOSED, CLOSED),
                     cookie,
                     goTo(PipelineTable.DECISION));
         }
-        flows.add(PipelineTable.ENTRY, 10, Match.of(), cookie, goTo(PipelineTable.DECISION));
+        flows.add(EntryPriority.OTHER, Match.of(), cookie, goTo(PipelineTable.DECISION));
     }
 
     /** Adds the flows that label a pool's new entries and accept its existing ones. */
@@ -71,8 +72,7 @@ final class ConnectionLookupFlows {
         long cookie = Cookie.of(Cookie.Kind.CONNECTION, poolId, 0);
         long label = (long) poolId << ConnectionEntry.POOL_OFFSET | (long) epoch << ConnectionEntry.DETAIL_OFFSET;
         flows.add(
-                PipelineTable.POOL,
-                100,
+                PoolPriority.TRACKED,
                 SlotSets.ofPool(poolId),
                 cookie,
                 Instruction.ApplyActions.of(
@@ -90,8 +90,7 @@ final class ConnectionLookupFlows {
         List<Action> actions = new ArrayList<>(ConnectionState.loadEntry());
         actions.add(FLAGS.on(KNOWN).set());
         flows.add(
-                PipelineTable.ENTRY,
-                100,
+                EntryPriority.VALID,
                 entries,
                 cookie,
                 new Instruction.ApplyActions(actions),

@@ -5,21 +5,17 @@ import io.quorumlb.ovs.pipeline.intent.SharedPorts;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
-import io.quorumlb.ovs.pipeline.layout.PipelineTable;
-import java.util.EnumSet;
 import java.util.List;
 
 /** Adds the flows of the replicated connection table, if the cluster uses it. */
 public final class ConnectionTableFlows {
-    private static final List<PipelineTable> TABLES =
-            List.copyOf(EnumSet.range(PipelineTable.ROUTE, PipelineTable.APPLY_COPY));
-
     private ConnectionTableFlows() {}
 
     /** Adds the flows that all pools share. They accept copies even for pools that this node does not track yet. */
     public static void addShared(SwitchIntent intent, Replication replication, FlowList flows) {
-        TABLES.forEach(flows::addMiss);
+        flows.addTables(Feature.TRACKING);
         RouteFlows.addShared(flows);
         ConnectionLookupFlows.addShared(intent, flows);
         ConnectionDecisionFlows.addShared(intent, replication, flows);

@@ -20,7 +20,11 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.ReplyEntryPriority;
+import io.quorumlb.ovs.pipeline.priority.WritePriority;
+import io.quorumlb.ovs.pipeline.tracking.Priorities.StorePriority;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -45,17 +49,16 @@ final class ConnectionWriteFlows {
                 actions.add(new Action.Clone(List.of(call(PipelineTable.REPLY_ENTRY))));
                 actions.add(call(PipelineTable.SEND_COPY));
                 flows.add(
-                        PipelineTable.WRITE,
-                        100,
+                        WritePriority.WRITE,
                         OPERATION.on(WRITE).in(Headers.transport(family, protocol)),
                         cookie,
                         new Instruction.ApplyActions(actions));
             }
             addTcp(intent, family, flows);
-            flows.add(PipelineTable.STORE, 10, Headers.ip(family), cookie, Instruction.ApplyActions.of(COMMIT));
+            flows.add(StorePriority.COMMIT, Headers.ip(family), cookie, Instruction.ApplyActions.of(COMMIT));
         }
-        flows.add(PipelineTable.WRITE, 10, Match.of(), cookie);
-        flows.add(PipelineTable.REPLY_ENTRY, 10, Match.of(), cookie);
+        flows.add(WritePriority.OTHER, Match.of(), cookie);
+        flows.add(ReplyEntryPriority.OTHER, Match.of(), cookie);
     }
 
     private static void addTcp(SwitchIntent intent, IpFamily family, FlowList flows) {
@@ -65,7 +68,7 @@ final class ConnectionWriteFlows {
         if (intent.datapath() == DatapathType.SYSTEM) {
             // Linux takes the ACK after a SYN without a SYN-ACK for invalid, but accepts it as the reply to a reversed
             // SYN. That ACK then recreates the entry in its own direction.
-            store(140, OPEN, family, replace, flows);
+            store(StorePriority.OPEN, OPEN, family, replace, flows);
             // Linux ignores "force" if the packet was last tracked in another zone, as it is for a reply entry.
             Action lookUp = new Action.Conntrack(Action.Conntrack.ZONE_IN_REGISTER, Action.Conntrack.NO_RECIRCULATION);
             replace = sequence(reverse, List.of(lookUp, FORCE), reverse);
@@ -81,19 +84,19 @@ final class ConnectionWriteFlows {
             establish = sequence(List.of(FORCE), reverse, List.of(COMMIT), reverse, List.of(COMMIT));
             // After a FIN from one side only, the entry would stay for 15 minutes.
             store(
-                    110,
+                    StorePriority.CLOSE,
                     CLOSE,
                     family,
                     sequence(List.of(COMMIT), reverse, List.of(COMMIT), reverse, List.of(COMMIT)),
                     flows);
         }
-        store(130, REPLACE, family, sequence(replace, establish), flows);
-        store(120, ESTABLISH, family, establish, flows);
+        store(StorePriority.REPLACE, REPLACE, family, sequence(replace, establish), flows);
+        store(StorePriority.ESTABLISH, ESTABLISH, family, establish, flows);
     }
 
-    private static void store(int priority, long operation, IpFamily family, List<Action> actions, FlowList flows) {
+    private static void store(
+            Priority priority, long operation, IpFamily family, List<Action> actions, FlowList flows) {
         flows.add(
-                PipelineTable.STORE,
                 priority,
                 OPERATION.on(operation).in(Headers.transport(family, Protocol.TCP)),
                 ConnectionState.sharedCookie(),

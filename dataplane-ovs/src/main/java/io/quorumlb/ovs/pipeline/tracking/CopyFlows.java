@@ -35,9 +35,14 @@ import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
+import io.quorumlb.ovs.pipeline.priority.IngressPriority;
+import io.quorumlb.ovs.pipeline.priority.ReceiveCopyPriority;
+import io.quorumlb.ovs.pipeline.priority.SendCopyPriority;
+import io.quorumlb.ovs.pipeline.tracking.Priorities.ApplyCopyPriority;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -53,7 +58,6 @@ public final class CopyFlows {
     public static final Meter SYN_METER = new Meter(0x5163, 50_000, 10_000);
 
     private static final int ETH_TYPE_NSH = 0x894f;
-    private static final int ACCEPT = 1020;
 
     /** Where the frame carries the parts of the label. The MAC addresses are those of the inner Ethernet header. */
     private static final List<Action.Move> LABEL_TO_NSH = List.of(
@@ -80,8 +84,7 @@ public final class CopyFlows {
                 actions.addAll(ConnectionState.selectZone(intent, protocol));
                 actions.add(ConnectionState.lookUp(PipelineTable.APPLY_COPY));
                 flows.add(
-                        PipelineTable.RECEIVE_COPY,
-                        90,
+                        ReceiveCopyPriority.LOOKUP,
                         Headers.transport(family, protocol),
                         ConnectionState.sharedCookie(),
                         new Instruction.ApplyActions(actions));
@@ -91,7 +94,7 @@ public final class CopyFlows {
     }
 
     private static void addSender(Replication replication, FlowList flows) {
-        flows.add(PipelineTable.SEND_COPY, 10, Match.of(), ConnectionState.sharedCookie());
+        flows.add(SendCopyPriority.NO_PEERS, Match.of(), ConnectionState.sharedCookie());
         if (replication.receivers().isEmpty()) {
             return;
         }
@@ -109,20 +112,15 @@ public final class CopyFlows {
             actions.add(new Action.SetField(Field.ETH_DST, peer.remote().value()));
             actions.add(new Action.Output(peer.port()));
         }
-        flows.add(PipelineTable.SEND_COPY, 110, OPERATION.off(COPY_KIND).match(), ConnectionState.sharedCookie());
-        send(105, ConnectionState.is(CopyKind.SYN).match(), SYN_METER, actions, flows);
-        send(100, Match.of(), METER, actions, flows);
+        flows.add(SendCopyPriority.NO_COPY, OPERATION.off(COPY_KIND).match(), ConnectionState.sharedCookie());
+        send(SendCopyPriority.SYN, ConnectionState.is(CopyKind.SYN).match(), SYN_METER, actions, flows);
+        send(SendCopyPriority.COPY, Match.of(), METER, actions, flows);
     }
 
-    private static void send(int priority, Match match, Meter meter, List<Action> actions, FlowList flows) {
+    private static void send(Priority priority, Match match, Meter meter, List<Action> actions, FlowList flows) {
         Action metered =
                 new ActionList(new Action.ToMeter(meter.id())).then(actions).cloned();
-        flows.add(
-                PipelineTable.SEND_COPY,
-                priority,
-                match,
-                Cookie.of(Cookie.Kind.COPY, 0, 0),
-                Instruction.ApplyActions.of(metered));
+        flows.add(priority, match, Cookie.of(Cookie.Kind.COPY, 0, 0), Instruction.ApplyActions.of(metered));
     }
 
     private static void addReceiver(Replication replication, FlowList flows) {
@@ -132,8 +130,7 @@ public final class CopyFlows {
         Instruction receive = goTo(PipelineTable.RECEIVE_COPY);
         for (Replication.Peer peer : replication.senders()) {
             flows.add(
-                    PipelineTable.INGRESS,
-                    ACCEPT,
+                    IngressPriority.COPY,
                     tagged.with(Field.IN_PORT, peer.port())
                             .with(Field.ETH_SRC, peer.remote().value())
                             .with(Field.ETH_DST, peer.local().value()),
@@ -141,8 +138,7 @@ public final class CopyFlows {
                     receive);
         }
         flows.add(
-                PipelineTable.INGRESS,
-                ACCEPT,
+                IngressPriority.COPY,
                 tagged.with(Field.IN_PORT, Integer.toUnsignedLong(Ports.controller())),
                 ConnectionState.sharedCookie(),
                 receive);
@@ -150,48 +146,52 @@ public final class CopyFlows {
         actions.addAll(reversed(LABEL_TO_NSH));
         actions.addAll(List.of(new Action.Decap(), new Action.Decap(), call(PipelineTable.RECEIVE_COPY)));
         flows.add(
-                PipelineTable.RECEIVE_COPY,
-                100,
-                nsh,
-                ConnectionState.sharedCookie(),
-                new Instruction.ApplyActions(actions));
+                ReceiveCopyPriority.UNPACK, nsh, ConnectionState.sharedCookie(), new Instruction.ApplyActions(actions));
     }
 
     private static void addApplication(FlowList flows) {
         RegisterFlags established = FLAGS.off(MARK_FLAGS).on(ESTABLISHED);
         Match open = ConnectionState.is(CopyKind.OPEN).match();
-        apply(110, open.with(Field.CT_MARK, CLOSED, CLOSED), List.of(established.set(), write(REPLACE)), flows);
-        apply(100, open, List.of(established.set(), write(ESTABLISH)), flows);
+        apply(
+                ApplyCopyPriority.OPEN_OVER_CLOSED,
+                open.with(Field.CT_MARK, CLOSED, CLOSED),
+                List.of(established.set(), write(REPLACE)),
+                flows);
+        apply(ApplyCopyPriority.OPEN, open, List.of(established.set(), write(ESTABLISH)), flows);
 
         Match close = ConnectionState.is(CopyKind.CLOSE).match();
-        ignore(110, close.with(Field.CT_MARK, 0), flows);
+        ignore(ApplyCopyPriority.CLOSE_WITHOUT_ENTRY, close.with(Field.CT_MARK, 0), flows);
         Action repeated = FLAGS.on(ConnectionState.REPEATED).set();
         apply(
-                105,
+                ApplyCopyPriority.CLOSE_OVER_CLOSED,
                 close.with(Field.CT_MARK, CLOSED, CLOSED),
                 List.of(established.on(CLOSED).set(), repeated, write(CLOSE)),
                 flows);
-        apply(100, close, List.of(established.on(CLOSED).set(), write(CLOSE)), flows);
+        apply(ApplyCopyPriority.CLOSE, close, List.of(established.on(CLOSED).set(), write(CLOSE)), flows);
 
         Match restoreClosed = ConnectionState.is(CopyKind.RESTORE_CLOSED).match();
         apply(
-                100,
+                ApplyCopyPriority.RESTORE_CLOSED_WITHOUT_ENTRY,
                 restoreClosed.with(Field.CT_MARK, 0),
                 List.of(established.on(CLOSED).set(), repeated, write(MARK)),
                 flows);
         List<Action> asItIs = new ArrayList<>(ConnectionState.loadEntry());
         asItIs.addAll(List.of(repeated, write(MARK)));
-        apply(95, restoreClosed.with(Field.CT_MARK, CLOSED, CLOSED), asItIs, flows);
-        ignore(90, restoreClosed, flows);
+        apply(
+                ApplyCopyPriority.RESTORE_CLOSED_OVER_CLOSED,
+                restoreClosed.with(Field.CT_MARK, CLOSED, CLOSED),
+                asItIs,
+                flows);
+        ignore(ApplyCopyPriority.RESTORE_CLOSED_OVER_OPEN, restoreClosed, flows);
 
         Match restore = ConnectionState.is(CopyKind.RESTORE).match();
-        ignore(120, restore.with(Field.CT_MARK, CLOSED, CLOSED), flows);
+        ignore(ApplyCopyPriority.RESTORE_OVER_CLOSED, restore.with(Field.CT_MARK, CLOSED, CLOSED), flows);
         List<Action> keep = new ArrayList<>(ConnectionState.loadEntry());
         keep.addAll(List.of(FLAGS.off(CARRIED).set(), repeated, write(ESTABLISH)));
-        apply(110, restore.with(Field.CT_MARK, CARRIED, CARRIED), keep, flows);
+        apply(ApplyCopyPriority.RESTORE_OVER_CARRIED, restore.with(Field.CT_MARK, CARRIED, CARRIED), keep, flows);
         int counted = Long.numberOfTrailingZeros(COUNTED);
         apply(
-                100,
+                ApplyCopyPriority.RESTORE,
                 restore,
                 List.of(
                         established.set(),
@@ -201,19 +201,14 @@ public final class CopyFlows {
                 flows);
     }
 
-    private static void apply(int priority, Match match, List<Action> prepare, FlowList flows) {
+    private static void apply(Priority priority, Match match, List<Action> prepare, FlowList flows) {
         List<Action> actions = new ArrayList<>(prepare);
         actions.addAll(List.of(new Action.ConntrackClear(), call(PipelineTable.WRITE)));
-        flows.add(
-                PipelineTable.APPLY_COPY,
-                priority,
-                match,
-                ConnectionState.sharedCookie(),
-                new Instruction.ApplyActions(actions));
+        flows.add(priority, match, ConnectionState.sharedCookie(), new Instruction.ApplyActions(actions));
     }
 
-    private static void ignore(int priority, Match match, FlowList flows) {
-        flows.add(PipelineTable.APPLY_COPY, priority, match, ConnectionState.sharedCookie());
+    private static void ignore(Priority priority, Match match, FlowList flows) {
+        flows.add(priority, match, ConnectionState.sharedCookie());
     }
 
     private static List<Action> reversed(List<Action.Move> moves) {

@@ -31,11 +31,13 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
-import io.quorumlb.ovs.pipeline.layout.DrainCounters;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
+import io.quorumlb.ovs.pipeline.priority.DiversionPriority;
+import io.quorumlb.ovs.pipeline.priority.MemberPriority;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
+import io.quorumlb.ovs.pipeline.tracking.Priorities.ComparisonPriority;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -56,43 +58,39 @@ final class DiversionFlows {
             long bit = 1L << position;
             for (long chosen : new long[] {0, bit}) {
                 flows.add(
-                        PipelineTable.COMPARISON,
-                        100 + position,
+                        ComparisonPriority.DIFFERING_BIT.plus(position),
                         Match.of().with(MEMBER, chosen, bit).with(OWNER, chosen ^ bit, bit),
                         cookie,
                         Instruction.ApplyActions.of(FLAGS.on(DIVERTED).set()),
                         next);
             }
         }
-        flows.add(PipelineTable.COMPARISON, 10, Match.of(), cookie, next);
+        flows.add(ComparisonPriority.EQUAL, Match.of(), cookie, next);
         flows.add(
-                PipelineTable.DIVERSION,
-                200,
+                DiversionPriority.NO_MEMBER,
                 Match.of().with(MEMBER, 0),
                 cookie,
                 Instruction.ApplyActions.of(RouteFlows.dropOrReject()));
-        flows.add(PipelineTable.DIVERSION, 10, Match.of(), cookie, forward());
+        flows.add(DiversionPriority.OTHER, Match.of(), cookie, forward());
         // The member has left the pool, or the entry belongs to another listener.
-        flows.add(PipelineTable.MEMBER, 10, FLAGS.on(DIVERTED).match(), cookie, release());
+        flows.add(MemberPriority.RELEASE, FLAGS.on(DIVERTED).match(), cookie, release());
     }
 
     static void addPool(ServedPool pool, PoolTracking tracking, FlowList flows) {
         long cookie = Cookie.of(Cookie.Kind.CONNECTION, pool.id(), 0);
         tracking.lostTcp()
                 .forEach(member -> flows.add(
-                        PipelineTable.DIVERSION,
-                        150,
+                        DiversionPriority.LOST_MEMBER,
                         FLAGS.on(DIVERTED).off(UDP).in(to(member)),
                         cookie,
                         release()));
         tracking.lostUdp()
                 .forEach(member -> flows.add(
-                        PipelineTable.DIVERSION, 150, FLAGS.on(DIVERTED | UDP).in(to(member)), cookie, release()));
+                        DiversionPriority.LOST_MEMBER, FLAGS.on(DIVERTED | UDP).in(to(member)), cookie, release()));
         if (tracking.epoch() != 0) {
             draining(pool, tracking).forEach(member -> countConnections(pool.id(), member, flows));
             flows.add(
-                    PipelineTable.DIVERSION,
-                    DrainCounters.OLDER,
+                    DiversionPriority.OLDER,
                     FLAGS.on(DIVERTED).in(SlotSets.ofPool(pool.id())),
                     Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0),
                     forward());
@@ -101,7 +99,8 @@ final class DiversionFlows {
             RegisterFlags stale = FLAGS.on(DIVERTED | ConnectionState.SHARED_PORT);
             for (RegisterFlags unremembered :
                     List.of(stale.off(UDP), stale.on(UDP).off(ConnectionState.REMEMBER))) {
-                flows.add(PipelineTable.DIVERSION, 140, unremembered.in(SlotSets.ofPool(pool.id())), cookie, release());
+                flows.add(
+                        DiversionPriority.STALE_ENTRY, unremembered.in(SlotSets.ofPool(pool.id())), cookie, release());
             }
         }
     }
@@ -125,21 +124,18 @@ final class DiversionFlows {
         long cookie = Cookie.of(Cookie.Kind.HANDOVER, poolId, member);
         Action again = call(PipelineTable.DIVERSION);
         flows.add(
-                PipelineTable.DIVERSION,
-                DrainCounters.ENDED,
+                DiversionPriority.ENDED,
                 OPERATION.on(CLOSE).in(FLAGS.on(COUNTED).in(to(member))),
                 cookie,
                 Instruction.ApplyActions.of(FLAGS.off(COUNTED).set(), again));
         flows.add(
-                PipelineTable.DIVERSION,
-                DrainCounters.HEARD,
+                DiversionPriority.SEEN,
                 FLAGS.on(KNOWN | ESTABLISHED).off(UDP | COUNTED | CLOSED).in(to(member)),
                 cookie,
                 Instruction.ApplyActions.of(
                         FLAGS.on(COUNTED).set(), OPERATION.on(WRITE | MARK).set(), again));
         flows.add(
-                PipelineTable.DIVERSION,
-                DrainCounters.HEARD,
+                DiversionPriority.SEEN,
                 FLAGS.on(ADOPTABLE).off(KNOWN | COUNTED).in(to(member)),
                 cookie,
                 Instruction.ApplyActions.of(

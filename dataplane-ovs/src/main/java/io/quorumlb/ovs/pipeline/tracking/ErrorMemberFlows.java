@@ -13,6 +13,7 @@ import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.tracking.Priorities.ErrorMemberPriority;
 import java.util.List;
 
 /**
@@ -37,14 +38,12 @@ public final class ErrorMemberFlows {
         long cookie = Cookie.of(Cookie.Kind.ERROR_MEMBER, 0, 0);
         // Needs no meter, because the error was metered when it first went to the controller.
         flows.add(
-                PipelineTable.ERROR_MEMBER,
-                100,
+                ErrorMemberPriority.RELATED,
                 Match.of().with(Field.CT_STATE, RELATED, RELATED),
                 cookie,
                 Instruction.ApplyActions.of(
                         new Action.Move(Field.CT_MARK, 0, MEMBER, 0, ConnectionEntry.MEMBER_BITS),
                         new Action.Controller(ResponderFlows.ERROR_BYTES)));
-        flows.add(PipelineTable.ERROR_MEMBER, 10, Match.of(), cookie);
-        flows.addMiss(PipelineTable.ERROR_MEMBER);
+        flows.add(ErrorMemberPriority.OTHER, Match.of(), cookie);
     }
 }

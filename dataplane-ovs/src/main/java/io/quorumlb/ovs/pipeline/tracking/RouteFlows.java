@@ -24,7 +24,11 @@ import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.MemberPriority;
+import io.quorumlb.ovs.pipeline.priority.RoutePriority;
+import io.quorumlb.ovs.pipeline.priority.SlotsPriority;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,10 +47,10 @@ public final class RouteFlows {
     static void addShared(FlowList flows) {
         Match intercepted = FLAGS.on(INTERCEPT).match();
         Action noPrevious = new Action.SetField(PREVIOUS, 0);
-        add(flows, PipelineTable.MEMBER, 300, intercepted, noPrevious, call(PipelineTable.ROUTE));
+        add(flows, MemberPriority.INTERCEPT, intercepted, noPrevious, call(PipelineTable.ROUTE));
         Action[] withoutOwner = {new Action.SetField(MEMBER, 0), noPrevious, call(PipelineTable.ROUTE)};
-        add(flows, PipelineTable.SLOTS, 160, FLAGS.on(INTERCEPT).in(SlotSets.rejecting()), withoutOwner);
-        add(flows, PipelineTable.SLOTS, 60, intercepted, withoutOwner);
+        add(flows, SlotsPriority.INTERCEPT_REJECTED, FLAGS.on(INTERCEPT).in(SlotSets.rejecting()), withoutOwner);
+        add(flows, SlotsPriority.INTERCEPT_UNOWNED, intercepted, withoutOwner);
 
         Action learningOfListener = new Action.Move(
                 FLAGS.register(),
@@ -54,23 +58,27 @@ public final class RouteFlows {
                 FLAGS.register(),
                 Long.numberOfTrailingZeros(LEARNING),
                 1);
-        track(flows, 60, FLAGS.on(BOTH_WAYS).match(), new Action.Move(OWNER, PREVIOUS), learningOfListener);
+        track(
+                flows,
+                RoutePriority.BOTH_WAYS,
+                FLAGS.on(BOTH_WAYS).match(),
+                new Action.Move(OWNER, PREVIOUS),
+                learningOfListener);
         for (IpFamily family : IpFamily.values()) {
             track(
                     flows,
-                    50,
+                    RoutePriority.REMEMBERED_UDP,
                     FLAGS.on(REMEMBER).in(Headers.transport(family, Protocol.UDP)),
                     FLAGS.off(LEARNING).set());
         }
         add(
                 flows,
-                PipelineTable.ROUTE,
-                20,
+                RoutePriority.UNTRACKED_SLOT,
                 Match.of().with(PREVIOUS, 0),
                 FLAGS.off(INTERCEPT).set(),
                 call(PipelineTable.MEMBER));
-        track(flows, 10, Match.of());
-        add(flows, PipelineTable.MEMBER, 290, Match.of().with(MEMBER, 0), dropOrReject());
+        track(flows, RoutePriority.TRACKED_SLOT, Match.of());
+        add(flows, MemberPriority.NO_MEMBER, Match.of().with(MEMBER, 0), dropOrReject());
     }
 
     /** Returns the actions that treat a packet without a member as its slot set does: they drop or reject it. */
@@ -87,8 +95,7 @@ public final class RouteFlows {
     public static void addCurrentWay(ServedListener listener, int set, PipelineTable next, FlowList flows) {
         Match packets = FLAGS.on(PREVIOUS_WAY).match().with(Field.REG3, listener.id());
         BiConsumer<Match, Field> keep = (match, result) -> flows.add(
-                PipelineTable.ROUTE,
-                result == MEMBER ? 210 : 200,
+                result == MEMBER ? RoutePriority.PREVIOUS_WAY_UNTRACKED : RoutePriority.PREVIOUS_WAY_TRACKED,
                 match,
                 Cookie.of(Cookie.Kind.CONNECTION, listener.poolId(), listener.id()),
                 Instruction.ApplyActions.of(
@@ -102,11 +109,10 @@ public final class RouteFlows {
         keep.accept(packets, PREVIOUS);
     }
 
-    public static void track(FlowList flows, int priority, Match match, Action... first) {
+    public static void track(FlowList flows, Priority priority, Match match, Action... first) {
         List<Action> actions = new ArrayList<>(List.of(first));
         actions.add(FLAGS.off(INTERCEPT).set());
         flows.add(
-                PipelineTable.ROUTE,
                 priority,
                 match,
                 ConnectionState.sharedCookie(),
@@ -114,7 +120,7 @@ public final class RouteFlows {
                 goTo(PipelineTable.POOL));
     }
 
-    private static void add(FlowList flows, PipelineTable table, int priority, Match match, Action... actions) {
-        flows.add(table, priority, match, ConnectionState.sharedCookie(), Instruction.ApplyActions.of(actions));
+    private static void add(FlowList flows, Priority priority, Match match, Action... actions) {
+        flows.add(priority, match, ConnectionState.sharedCookie(), Instruction.ApplyActions.of(actions));
     }
 }

@@ -28,6 +28,10 @@ import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.listener.ListenerFlows;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.IngressPriority;
+import io.quorumlb.ovs.pipeline.priority.RoutePriority;
+import io.quorumlb.ovs.pipeline.priority.UnknownConnectionPriority;
+import io.quorumlb.ovs.pipeline.tunnel.Priorities.TunnelPriority;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,9 +43,6 @@ import java.util.stream.Stream;
  * tun_dst}, which bars them from overflowing again.
  */
 final class OverflowFlows {
-    /** The prefix length is added, so that the smallest network of a sender identifies it. */
-    private static final int OUTER = 1030;
-
     private static final int IPPROTO_GRE = 47;
     private static final int SYN = 2;
     private static final IpAddress HOST = ProbeNetwork.host(IpFamily.IPV4).address();
@@ -54,11 +55,7 @@ final class OverflowFlows {
         Map<InterfacePrefix, IpAddress> standIns = tunnels.senderStandIns();
         tunnels.ports().forEach((type, port) -> {
             Match decapsulated = Match.of().with(Field.IN_PORT, port);
-            flows.add(
-                    PipelineTable.INGRESS,
-                    TunnelFlows.INGRESS - 1,
-                    decapsulated,
-                    Cookie.of(Cookie.Kind.OVERFLOW, 0, 0));
+            flows.add(IngressPriority.TUNNEL_DROP, decapsulated, Cookie.of(Cookie.Kind.OVERFLOW, 0, 0));
             standIns.forEach((network, standIn) -> {
                 List<IpAddress> vips = tunnels.accepted().entrySet().stream()
                         .filter(entry -> accepts(entry.getValue(), type, network))
@@ -100,11 +97,11 @@ final class OverflowFlows {
                 Headers.setDestination(HOST),
                 new Action.SetField(Field.ETH_DST, host.mac().value()),
                 new Action.Output(host.number()));
+        // The smallest network of a sender identifies it.
         Stream.concat(segment.gateways().stream(), segment.sources().stream())
                 .filter(gateway -> gateway.family() == IpFamily.IPV4)
                 .forEach(gateway -> flows.add(
-                        PipelineTable.INGRESS,
-                        OUTER + network.length(),
+                        IngressPriority.OVERFLOW.plus(network.length()),
                         Headers.to(outer, gateway),
                         TunnelFlows.COOKIE,
                         toHost));
@@ -113,8 +110,7 @@ final class OverflowFlows {
     private static void addInner(SwitchIntent intent, int tunnelPort, IpAddress sender, IpAddress vip, FlowList flows) {
         Port port = intent.portOf(vip);
         flows.add(
-                PipelineTable.INGRESS,
-                TunnelFlows.INGRESS,
+                IngressPriority.TUNNEL,
                 Headers.to(Headers.ip(vip.family()), vip)
                         .with(Field.IN_PORT, tunnelPort)
                         .with(Headers.term(Field.TUN_SRC, sender))
@@ -136,8 +132,7 @@ final class OverflowFlows {
                 .equals(Optional.of(pool.id()))) {
             pool.members()
                     .forEach(member -> flows.add(
-                            PipelineTable.TUNNEL,
-                            300,
+                            TunnelPriority.OVERFLOW_LOOP,
                             Match.of()
                                     .with(Field.REG2, member.id())
                                     .with(Field.REG3, listener.id())
@@ -167,16 +162,14 @@ final class OverflowFlows {
                 new Action.SetField(Field.REG1, 0));
         if (pool.status() == PoolStatus.SERVING) {
             flows.add(
-                    PipelineTable.UNKNOWN_CONNECTION,
-                    56,
+                    UnknownConnectionPriority.OVERFLOWED,
                     established,
                     cookie,
                     leave.then(new Action.Resubmit(PipelineTable.SLOT_FUNCTION.id()))
                             .apply());
         }
         flows.add(
-                PipelineTable.UNKNOWN_CONNECTION,
-                55,
+                UnknownConnectionPriority.OVERFLOW,
                 overflowing,
                 cookie,
                 leave.then(new Action.Resubmit(
@@ -184,8 +177,7 @@ final class OverflowFlows {
                         .apply());
         if (intent.replication().isPresent()) {
             flows.add(
-                    PipelineTable.ROUTE,
-                    220,
+                    RoutePriority.OVERFLOW,
                     overflowing,
                     cookie,
                     Instruction.ApplyActions.of(

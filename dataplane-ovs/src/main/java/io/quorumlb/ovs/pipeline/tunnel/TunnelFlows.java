@@ -21,11 +21,15 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.intent.Tunnels;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
+import io.quorumlb.ovs.pipeline.priority.EgressPriority;
+import io.quorumlb.ovs.pipeline.priority.IngressPriority;
+import io.quorumlb.ovs.pipeline.tunnel.Priorities.TunnelPriority;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,9 +45,6 @@ public final class TunnelFlows {
     public static final Meter METER = new Meter(0x5170, 2000, 500);
 
     static final long COOKIE = Cookie.of(Cookie.Kind.TUNNEL, 0, 0);
-
-    /** The priority of the tunnels' flows in table 0, above those for the probes of direct pools. */
-    static final int INGRESS = 1012;
 
     /** The slot is no longer needed, so its register takes the inner MTU and the result of the comparison. */
     public static final Field SIZE = Field.REG1;
@@ -67,13 +68,12 @@ public final class TunnelFlows {
 
     /** Adds the flows that need no generation: the tunnels themselves, their probes and accepted overflow. */
     public static void addTunnels(SwitchIntent intent, Tunnels tunnels, FlowList flows) {
-        flows.addMiss(PipelineTable.TUNNEL);
+        flows.addTables(Feature.TUNNEL);
         // The switch credits every packet to the flows of both outcomes, up to a recirculation.
         RegisterFlags recirculated = RegisterFlags.of(SIZE).on(RECIRCULATED);
         for (IpFamily family : IpFamily.values()) {
             flows.add(
-                    PipelineTable.TUNNEL,
-                    400,
+                    TunnelPriority.RECIRCULATE,
                     RegisterFlags.of(SIZE).on(1L << TOO_BIG_BIT).in(Headers.ip(family)),
                     COOKIE,
                     Instruction.ApplyActions.of(
@@ -81,8 +81,7 @@ public final class TunnelFlows {
                             new Action.Conntrack(intent.zones().probes(), PipelineTable.TUNNEL.id())));
         }
         flows.add(
-                PipelineTable.TUNNEL,
-                410,
+                TunnelPriority.TOO_BIG,
                 recirculated.match(),
                 Cookie.of(Cookie.Kind.TOO_BIG, 0, 0),
                 Instruction.ApplyActions.of(new Action.ToMeter(METER.id()), new Action.Controller(WHOLE_PACKET)));
@@ -123,22 +122,19 @@ public final class TunnelFlows {
 
     /** Returns the key of the flow that encapsulates a member's packets. */
     static FlowKey entrance(int member) {
-        return new FlowKey(PipelineTable.TUNNEL.id(), 100, Match.of().with(Field.REG2, member));
+        return TunnelPriority.ENCAPSULATE.key(Match.of().with(Field.REG2, member));
     }
 
     /** Returns the key of the flow for the host's packets to a stand-in address. */
     static FlowKey fromHost(SwitchPort host, IpAddress standIn) {
-        return new FlowKey(
-                PipelineTable.INGRESS.id(),
-                INGRESS,
+        return IngressPriority.TUNNEL.key(
                 Headers.to(Headers.ip(standIn.family()), standIn).with(Field.IN_PORT, host.number()));
     }
 
     /** The userspace datapath resolves each outer destination, although the host uses no ARP on this port. */
     private static void addArpResponder(SwitchPort host, FlowList flows) {
         flows.add(
-                PipelineTable.INGRESS,
-                INGRESS,
+                IngressPriority.TUNNEL,
                 Headers.arp().with(Field.IN_PORT, host.number()).with(Field.ARP_OP, ARP_REQUEST),
                 COOKIE,
                 Instruction.ApplyActions.of(
@@ -177,14 +173,12 @@ public final class TunnelFlows {
         endpoint(intent, member)
                 .ifPresentOrElse(
                         endpoint -> flows.add(
-                                PipelineTable.EGRESS,
-                                100,
+                                EgressPriority.MEMBER,
                                 packets,
                                 Cookie.of(Cookie.Kind.EGRESS, pool.id(), member.id()),
                                 checkSize(endpoint.tunnel()).apply()),
                         () -> flows.add(
-                                PipelineTable.EGRESS,
-                                100,
+                                EgressPriority.MEMBER,
                                 packets,
                                 Cookie.of(Cookie.Kind.NO_TUNNEL, pool.id(), member.id())));
     }

@@ -25,6 +25,8 @@ import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackState;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
+import io.quorumlb.ovs.pipeline.priority.IngressPriority;
+import io.quorumlb.ovs.pipeline.tunnel.Priorities.TunnelPriority;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -69,10 +71,7 @@ public final class TunnelProbeFlows {
             // Another cluster may have the same private gateway addresses.
             Match toVip = Headers.to(probe, vip).with(Field.TUN_DST, 0);
             probers.forEach(prober -> flows.add(
-                    PipelineTable.INGRESS,
-                    TunnelFlows.INGRESS - 1,
-                    Headers.from(toVip, prober),
-                    Cookie.of(Cookie.Kind.NOT_OURS, 0, 0)));
+                    IngressPriority.TUNNEL_DROP, Headers.from(toVip, prober), Cookie.of(Cookie.Kind.NOT_OURS, 0, 0)));
         }
     }
 
@@ -109,12 +108,9 @@ public final class TunnelProbeFlows {
     }
 
     private static FlowKey departure(Tunnels.Probe probe) {
-        return new FlowKey(
-                PipelineTable.TUNNEL.id(),
-                140,
-                TRANSLATED
-                        .in(Headers.to(Headers.ip(probe.vip().family()), probe.vip()))
-                        .with(Field.REG2, probe.member()));
+        return TunnelPriority.PROBE_RECORD.key(TRANSLATED
+                .in(Headers.to(Headers.ip(probe.vip().family()), probe.vip()))
+                .with(Field.REG2, probe.member()));
     }
 
     private static List<Flow> required(ConntrackZones zones, Tunnels tunnels, Tunnels.Probe probe, IpAddress standIn) {
@@ -129,7 +125,7 @@ public final class TunnelProbeFlows {
         // The size comes first, so that the host gets "too big" from the address that it has called.
         flows.add(flow(request, TunnelFlows.checkSize(endpoint.tunnel())));
         flows.add(flow(
-                new FlowKey(PipelineTable.TUNNEL.id(), 150, request.match()),
+                TunnelPriority.PROBE_TRANSLATE.key(request.match()),
                 new ActionList(
                         Headers.setSource(probe.source()),
                         Headers.setDestination(probe.vip()),
@@ -161,7 +157,7 @@ public final class TunnelProbeFlows {
     }
 
     private static FlowKey ingress(Match match) {
-        return new FlowKey(PipelineTable.INGRESS.id(), TunnelFlows.INGRESS, match);
+        return IngressPriority.TUNNEL.key(match);
     }
 
     private static Flow flow(FlowKey key, ActionList actions) {

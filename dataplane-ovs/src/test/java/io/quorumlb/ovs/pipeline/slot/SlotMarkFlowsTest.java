@@ -9,7 +9,6 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
-import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.hash.Corpus;
@@ -27,7 +26,7 @@ import io.quorumlb.ovs.pipeline.TestIntents;
 import io.quorumlb.ovs.pipeline.admission.SegmentClientPacketsTest;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
-import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.priority.SlotFunctionPriority;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.DualStackLab;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
@@ -108,7 +107,8 @@ class SlotMarkFlowsTest {
         List<Flow> flows = new ArrayList<>();
         for (IpFamily family : IpFamily.values()) {
             SlotMarkFlows.forEachFlow(
-                    new FlowKey(PipelineTable.SLOT_FUNCTION.id(), 100, Match.of()),
+                    SlotFunctionPriority.OWN_POOL,
+                    Match.of(),
                     TestIntents.listener(1, 1, DualStackFixture.vip(family, 1), new Traffic.Everything()),
                     hash,
                     Corpus.SLOTS,

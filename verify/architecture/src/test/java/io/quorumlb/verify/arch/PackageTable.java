@@ -39,7 +39,7 @@ final class PackageTable {
     };
 
     /** The packages that every feature of the pipeline may use, relative to {@code ovs.pipeline}. */
-    private static final String[] PIPELINE_PARTS = {"intent", "match", "layout"};
+    private static final String[] PIPELINE_PARTS = {"intent", "match", "layout", "priority"};
 
     /** The packages outside node.core that the core may use. */
     private static final String[] OUTSIDE_CORE = {
@@ -161,6 +161,7 @@ final class PackageTable {
         pipelinePart("intent");
         pipelinePart("match");
         pipelinePart("layout", "intent", "match");
+        pipelinePart("priority", "layout");
         pipelineFeature("egress");
         pipelineFeature("filter");
         pipelineFeature("ingress");
