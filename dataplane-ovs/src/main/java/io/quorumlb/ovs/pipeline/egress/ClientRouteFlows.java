@@ -1,11 +1,11 @@
 package io.quorumlb.ovs.pipeline.egress;
 
-import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.intent.ClientRoute;
+import io.quorumlb.ovs.pipeline.intent.Links;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
@@ -14,8 +14,6 @@ import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.priority.ReturnEgressPriority;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -97,19 +95,9 @@ public final class ClientRouteFlows {
         return Headers.toNetwork(Headers.ip(route.prefix().address().family()), route.prefix());
     }
 
-    /** Passes each route of a port with its priority. The order of the routes puts a prefix before those inside it. */
+    /** Passes each route of a port with its priority within a range of {@link Links#ROUTE_DEPTHS}. */
     public static void forEach(
             SwitchIntent intent, Port port, Priority range, BiConsumer<ClientRoute, Priority> action) {
-        Deque<InterfacePrefix> enclosing = new ArrayDeque<>();
-        for (ClientRoute route : intent.links().routes()) {
-            if (route.port() == port.number()) {
-                while (!enclosing.isEmpty()
-                        && !enclosing.getLast().contains(route.prefix().address())) {
-                    enclosing.removeLast();
-                }
-                action.accept(route, range.plus(Math.min(enclosing.size(), range.levels() - 1)));
-                enclosing.addLast(route.prefix());
-            }
-        }
+        intent.links().forEachRoute(port.number(), (route, depth) -> action.accept(route, range.plus(depth)));
     }
 }

@@ -2,6 +2,7 @@ package io.quorumlb.ovs.pipeline.priority;
 
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.CLIENT_HOP;
 
+import io.quorumlb.ovs.pipeline.intent.Links;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Priority;
 
@@ -14,7 +15,7 @@ public final class ClientHopPriority {
     public static final Priority EXPIRED = Priority.of(CLIENT_HOP, 200);
 
     /** A host route, plus the number of enclosing routes. */
-    public static final Priority ROUTE = Priority.range(CLIENT_HOP, 120, 40);
+    public static final Priority ROUTE = Priority.range(CLIENT_HOP, 120, Links.ROUTE_DEPTHS);
 
     /** A client in the segment's prefix. */
     public static final Priority ON_LINK = Priority.of(CLIENT_HOP, 110);

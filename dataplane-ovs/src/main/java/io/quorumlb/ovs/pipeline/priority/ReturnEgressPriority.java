@@ -2,6 +2,7 @@ package io.quorumlb.ovs.pipeline.priority;
 
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.RETURN_EGRESS;
 
+import io.quorumlb.ovs.pipeline.intent.Links;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Priority;
 
@@ -14,10 +15,10 @@ public final class ReturnEgressPriority {
     public static final Priority EXPIRED = Priority.of(RETURN_EGRESS, 200);
 
     /** A host route on a VIP's segment, plus the number of enclosing routes. */
-    public static final Priority SEGMENT_ROUTE = Priority.range(RETURN_EGRESS, 160, 40);
+    public static final Priority SEGMENT_ROUTE = Priority.range(RETURN_EGRESS, 160, Links.ROUTE_DEPTHS);
 
     /** A host route on the uplink, plus the number of enclosing routes. */
-    public static final Priority UPLINK_ROUTE = Priority.range(RETURN_EGRESS, 120, 40);
+    public static final Priority UPLINK_ROUTE = Priority.range(RETURN_EGRESS, 120, Links.ROUTE_DEPTHS);
 
     /** The uplink's router. */
     public static final Priority NEXT_HOP = Priority.of(RETURN_EGRESS, 100);

@@ -161,7 +161,7 @@ final class PackageTable {
         pipelinePart("intent");
         pipelinePart("match");
         pipelinePart("layout", "intent", "match");
-        pipelinePart("priority", "layout");
+        pipelinePart("priority", "intent", "layout");
         pipelineFeature("egress");
         pipelineFeature("filter");
         pipelineFeature("ingress");
