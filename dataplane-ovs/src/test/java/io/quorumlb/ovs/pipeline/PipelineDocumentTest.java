@@ -50,10 +50,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -337,6 +339,25 @@ class PipelineDocumentTest {
                         .filter(line -> line.startsWith("## Table "))
                         .sorted()
                         .toList());
+    }
+
+    @Test
+    void documentedOwnersMatchThePipeline() throws IOException {
+        SortedMap<Integer, String> owners = new TreeMap<>();
+        for (PipelineTable table : PipelineTable.values()) {
+            owners.put(table.id(), "`" + TableOwnershipTest.packageOf(table.owner()) + "`");
+        }
+        SortedMap<Integer, String> documented = new TreeMap<>();
+        for (List<String> row : rows("## Features")) {
+            if (row.get(1).matches("\\d.*")) {
+                for (String range : row.get(1).split(", ", -1)) {
+                    String[] ends = range.split(" to ", -1);
+                    IntStream.rangeClosed(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]))
+                            .forEach(table -> documented.merge(table, row.getFirst(), String::concat));
+                }
+            }
+        }
+        assertEquals(owners, documented);
     }
 
     @Test
