@@ -23,11 +23,13 @@ public record Tunnel(TunnelType type, int key, int mtu) {
     /** Checks the ranges. */
     public Tunnel {
         if (key < 1 || key > KEY_MAX) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    "pool.tunnel.key",
                     "pool.tunnel.key %s is outside 1..%d".formatted(Integer.toUnsignedString(key), KEY_MAX));
         }
         if (mtu < MTU_MIN || mtu > MTU_MAX) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    "pool.tunnel.mtu",
                     "pool.tunnel.mtu %s is outside %d..%d: give the smallest MTU between the nodes and the members"
                             .formatted(Integer.toUnsignedString(mtu), MTU_MIN, MTU_MAX));
         }

@@ -3,7 +3,9 @@ package io.quorumlb.lbctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Any;
 import com.google.protobuf.util.JsonFormat;
+import com.google.rpc.ErrorInfo;
 import io.grpc.Status;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.AdminState;
@@ -257,12 +259,14 @@ class InstallWaitTest {
                 .build();
     }
 
-    private FakeNode replacing(MemberStatus... members) {
+    private FakeNode listing(MemberStatus... members) {
         return node.answers(
-                        "ListMembers",
-                        ListMembersResponse.newBuilder()
-                                .addAllMembers(List.of(members))
-                                .build())
+                "ListMembers",
+                ListMembersResponse.newBuilder().addAllMembers(List.of(members)).build());
+    }
+
+    private FakeNode replacing(MemberStatus... members) {
+        return listing(members)
                 .answers(
                         "CreateMember",
                         CreateMemberResponse.newBuilder().setRevision(17).build())
@@ -317,6 +321,39 @@ class InstallWaitTest {
                 .endsWith(ExitCode.SUCCESS)
                 .says("web/fresh is serving on");
         assertTrue(node.requests().stream().noneMatch(CreateMemberRequest.class::isInstance));
+    }
+
+    @Test
+    void replaceInALinkedPoolNamesTheFollowedPool() {
+        ErrorInfo info = ErrorInfo.newBuilder()
+                .setReason("IN_USE")
+                .putMetadata("follows", "main")
+                .build();
+        listing(member("be1", "10.20.0.2:8080"))
+                .fails(
+                        "CreateMember",
+                        com.google.rpc.Status.newBuilder()
+                                .setCode(com.google.rpc.Code.FAILED_PRECONDITION_VALUE)
+                                .setMessage("any wording")
+                                .addDetails(Any.pack(info))
+                                .build());
+        assertRedirectsToMain();
+    }
+
+    @Test
+    void replaceInALinkedPoolUnderstandsThePreviousRelease() {
+        listing(member("be1", "10.20.0.2:8080"))
+                .fails(
+                        "CreateMember",
+                        io.grpc.Status.FAILED_PRECONDITION.withDescription(
+                                "pool 'web' follows 'main' and mirrors its members: use 'lbctl member create main/be1-2'"));
+        assertRedirectsToMain();
+    }
+
+    private void assertRedirectsToMain() {
+        CommandResult.at(node, "member replace web/be1 10.20.0.9")
+                .endsWith(ExitCode.FAILURE)
+                .says("run 'lbctl member replace main/be1 10.20.0.9'");
     }
 
     @Test

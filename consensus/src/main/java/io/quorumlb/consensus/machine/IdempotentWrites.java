@@ -85,7 +85,8 @@ final class IdempotentWrites {
             return Optional.of(new Outcome.Rejected(
                     Cause.CHANGED,
                     EXPECTED_OBJECT,
-                    "%s does not exist, but it was expected at revision %d".formatted(subject.get(), expected)));
+                    "%s does not exist, but it was expected at revision %d: read the current state and retry"
+                            .formatted(subject.get(), expected)));
         }
         return changed.get() == expected
                 ? Optional.empty()

@@ -14,6 +14,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.InvalidFieldException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -205,8 +206,8 @@ public record Manifest(
         SortedMap<String, T> sorted = new TreeMap<>(Comparator.naturalOrder());
         for (T object : objects) {
             if (sorted.putIfAbsent(name.apply(object), normalize.apply(object)) != null) {
-                throw new IllegalArgumentException(
-                        "site.%s: '%s' is defined twice".formatted(kind, name.apply(object)));
+                throw new InvalidFieldException(
+                        "site." + kind, "site.%s: '%s' is defined twice".formatted(kind, name.apply(object)));
             }
         }
         return List.copyOf(sorted.values());

@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.model;
 
 import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.PlainText;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -56,11 +57,13 @@ public record DnsSource(
         name = normalize(name);
         servers = List.copyOf(servers);
         if (port < 0 || port > PORT_MAX) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    "pool.dns.port",
                     "pool.dns.port %d is outside 1..%d: omit it for SRV records".formatted(port, PORT_MAX));
         }
         if (servers.size() > SERVERS_MAX) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    "pool.dns.servers",
                     "pool.dns.servers has %d entries, at most %d are allowed".formatted(servers.size(), SERVERS_MAX));
         }
         segment.ifPresent(routed -> ObjectName.require("pool.dns.segment", routed));
@@ -69,8 +72,10 @@ public record DnsSource(
         requireTime("hold_millis", hold);
         requireTime("drain_millis", drain);
         if (ttlMax.compareTo(ttlMin) < 0) {
-            throw new IllegalArgumentException("pool.dns.ttl_max_millis %d is below ttl_min_millis %d: set both"
-                    .formatted(ttlMax.toMillis(), ttlMin.toMillis()));
+            throw new InvalidFieldException(
+                    "pool.dns.ttl_max_millis",
+                    "pool.dns.ttl_max_millis %d is below ttl_min_millis %d: set both"
+                            .formatted(ttlMax.toMillis(), ttlMin.toMillis()));
         }
     }
 
@@ -101,12 +106,14 @@ public record DnsSource(
     private static String normalize(String text) {
         String name = text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
         if (name.length() > NAME_MAX || !name.matches("[A-Za-z0-9_-]{1,63}(\\.[A-Za-z0-9_-]{1,63})*")) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    "pool.dns.name",
                     "pool.dns.name '%s' is not a DNS name: expected labels of 1 to 63 letters, digits, '-' and '_', at most %d characters in all, and no port"
                             .formatted(PlainText.of(text, NAME_MAX), NAME_MAX));
         }
         if (name.matches("[0-9.]+")) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    "pool.dns.name",
                     "pool.dns.name '%s' is an address: give a DNS name, or create a member".formatted(name));
         }
         return name.toLowerCase(Locale.ROOT);
@@ -114,8 +121,10 @@ public record DnsSource(
 
     private static void requireTime(String field, Duration time) {
         if (time.compareTo(TIME_MIN) < 0 || time.compareTo(TIME_MAX) > 0) {
-            throw new IllegalArgumentException("pool.dns.%s %d is outside %d..%d"
-                    .formatted(field, time.toMillis(), TIME_MIN.toMillis(), TIME_MAX.toMillis()));
+            throw new InvalidFieldException(
+                    "pool.dns." + field,
+                    "pool.dns.%s %d is outside %d..%d"
+                            .formatted(field, time.toMillis(), TIME_MIN.toMillis(), TIME_MAX.toMillis()));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.model;
 
 import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.net.InvalidFieldException;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,7 +19,8 @@ public record FollowedPool(String name, int port) {
     public FollowedPool {
         ObjectName.require("pool follow", name);
         if (port < 1 || port > PORT_MAX) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    "pool.port",
                     "pool.port %d is outside 1..%d: set the port on which the members of '%s' serve this pool"
                             .formatted(port, PORT_MAX, name));
         }

@@ -2,6 +2,7 @@ package io.quorumlb.consensus.model;
 
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Traffic;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -51,7 +52,8 @@ public record Listener(
     public Listener {
         ObjectName.require("listener name", name);
         if (connectionRate < 0 || connectionRate > CONNECTION_RATE_MAX) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    "listener.max_new_connections_per_second",
                     "listener.max_new_connections_per_second %s is outside 1..%d; 0 means unlimited"
                             .formatted(Integer.toUnsignedString(connectionRate), CONNECTION_RATE_MAX));
         }

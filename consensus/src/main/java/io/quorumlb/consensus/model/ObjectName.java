@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.model;
 
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.PlainText;
 import java.util.function.IntPredicate;
 
@@ -20,7 +21,8 @@ public final class ObjectName {
     public static String require(String field, String name) {
         if (!isValid(name, ObjectName::isWide)) {
             String suggestion = suggestion(name);
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    field,
                     "%s '%s': expected 1 to %d of A-Z, a-z, 0-9, '.', '_' and '-', starting with a letter or digit%s"
                             .formatted(
                                     field,
@@ -38,8 +40,10 @@ public final class ObjectName {
      */
     static String requireNarrow(String field, String name) {
         if (!isNarrow(name)) {
-            throw new IllegalArgumentException("%s '%s': 1 to %d of a-z, 0-9 and -, not starting with -, expected"
-                    .formatted(field, name, LENGTH_MAX));
+            throw new InvalidFieldException(
+                    field,
+                    "%s '%s': 1 to %d of a-z, 0-9 and -, not starting with -, expected"
+                            .formatted(field, name, LENGTH_MAX));
         }
         return name;
     }

@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.model;
 
 import io.quorumlb.net.InterfacePrefix;
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.TunnelType;
 import java.util.Collections;
@@ -24,20 +25,24 @@ public record Overflow(SortedSet<InterfacePrefix> senders, TunnelType type, bool
     public Overflow {
         senders = Collections.unmodifiableSortedSet(new TreeSet<>(senders));
         if (senders.size() > SENDERS_MAX) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    "load_balancer.overflow.senders",
                     "load_balancer.overflow.senders has %d entries, at most %d are allowed: give networks instead of addresses"
                             .formatted(senders.size(), SENDERS_MAX));
         }
         for (InterfacePrefix sender : senders) {
             if (!(sender.address() instanceof Ipv4Address(int bits)) || sender.length() < LENGTH_MIN) {
-                throw new IllegalArgumentException(
+                throw new InvalidFieldException(
+                        "load_balancer.overflow.senders",
                         "load_balancer.overflow.senders: %s is not an IPv4 network of /%d or smaller: give the other cluster's IPv4 gateway addresses"
                                 .formatted(sender, LENGTH_MIN));
             }
             var network = new Ipv4Address(bits & -1 << (Integer.SIZE - sender.length()));
             if (!network.equals(sender.address())) {
-                throw new IllegalArgumentException("load_balancer.overflow.senders: %s has host bits set: use %s/%d"
-                        .formatted(sender, network, sender.length()));
+                throw new InvalidFieldException(
+                        "load_balancer.overflow.senders",
+                        "load_balancer.overflow.senders: %s has host bits set: use %s/%d"
+                                .formatted(sender, network, sender.length()));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.model;
 
+import io.quorumlb.net.InvalidFieldException;
 import java.time.Duration;
 
 /** The timeouts of a {@link Pool}, with their limits. The datapath counts them in whole seconds. */
@@ -34,13 +35,15 @@ public enum PoolTimeout {
         boolean whole = value.toNanosPart() == 0;
         if (!whole || value.toSeconds() < minSeconds || value.compareTo(Duration.ofHours(maxHours)) > 0) {
             String text = whole ? value.toSeconds() + "s" : value.toMillis() + "ms";
-            throw new IllegalArgumentException("%s %s is invalid: use whole seconds in %ds..%dh, or 0 %s"
-                    .formatted(
-                            field,
-                            text,
-                            minSeconds,
-                            maxHours,
-                            this == AFFINITY ? "to turn it off" : "for the default"));
+            throw new InvalidFieldException(
+                    field,
+                    "%s %s is invalid: use whole seconds in %ds..%dh, or 0 %s"
+                            .formatted(
+                                    field,
+                                    text,
+                                    minSeconds,
+                                    maxHours,
+                                    this == AFFINITY ? "to turn it off" : "for the default"));
         }
         return value;
     }

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.model;
 
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -82,23 +83,27 @@ public record Segment(int id, String name, List<Network> networks, ObjectMeta me
                 SortedSet<IpAddress> addresses,
                 SortedSet<IpAddress> used) {
             if (!gateways.containsKey(node)) {
-                throw new IllegalArgumentException(
+                throw new InvalidFieldException(
+                        "segment.source_addresses",
                         "segment.source_addresses: node %s has no gateway in %s: make %s its gateway, which is also its first source address"
                                 .formatted(node, prefix, addresses.first()));
             }
             if (addresses.size() > SOURCE_ADDRESSES_MAX) {
-                throw new IllegalArgumentException(
+                throw new InvalidFieldException(
+                        "segment.source_addresses",
                         "segment.source_addresses: node %s has %d in %s, at most %d are allowed"
                                 .formatted(node, addresses.size(), prefix, SOURCE_ADDRESSES_MAX));
             }
             for (IpAddress address : addresses) {
                 if (!prefix.contains(address)) {
-                    throw new IllegalArgumentException(
+                    throw new InvalidFieldException(
+                            "segment.source_addresses",
                             "segment.source_addresses: %s of node %s is outside its segment (%s)"
                                     .formatted(address, node, prefix));
                 }
                 if (!used.add(address)) {
-                    throw new IllegalArgumentException(
+                    throw new InvalidFieldException(
+                            "segment.source_addresses",
                             "segment.source_addresses: %s of node %s is already a gateway or source address: choose an unused address"
                                     .formatted(address, node));
                 }
@@ -109,12 +114,14 @@ public record Segment(int id, String name, List<Network> networks, ObjectMeta me
             String field = prefix.family() == IpFamily.IPV4 ? "segment.router" : "segment.router6";
             boolean linkLocal = prefix.family() == IpFamily.IPV6 && LINK_LOCAL.contains(router);
             if (!prefix.contains(router) && !linkLocal) {
-                throw new IllegalArgumentException(
+                throw new InvalidFieldException(
+                        field,
                         "%s: %s is outside its segment (%s): give the router's address in that network"
                                 .formatted(field, router, prefix));
             }
             if (used.contains(router)) {
-                throw new IllegalArgumentException(
+                throw new InvalidFieldException(
+                        field,
                         "%s: %s is a gateway or source address of a node: give the address of the network's own router"
                                 .formatted(field, router));
             }

@@ -3,6 +3,7 @@ package io.quorumlb.consensus.webhook;
 import io.quorumlb.consensus.model.ObjectName;
 import io.quorumlb.consensus.monitor.CaCertificates;
 import io.quorumlb.consensus.monitor.ProbeTls;
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.PlainText;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
@@ -41,7 +42,8 @@ public record WebhookPatch(
         secrets = List.copyOf(secrets);
         events = events.stream().distinct().sorted().toList();
         if (secrets.size() > SECRETS_MAX) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    "settings.secrets",
                     "settings.secrets has %d entries, at most %d are allowed: keep the old and the new secret"
                             .formatted(secrets.size(), SECRETS_MAX));
         }
@@ -58,14 +60,17 @@ public record WebhookPatch(
                                 .map(WebhookEventType::text))
                 .toList();
         if (!known.contains(event)) {
-            throw new IllegalArgumentException("settings.events '%s': expected one of %s"
-                    .formatted(PlainText.of(event, 64), String.join(", ", known)));
+            throw new InvalidFieldException(
+                    "settings.events",
+                    "settings.events '%s': expected one of %s"
+                            .formatted(PlainText.of(event, 64), String.join(", ", known)));
         }
     }
 
     private static void requireRange(String field, long value, int min, int max) {
         if (value < min || value > max) {
-            throw new IllegalArgumentException("settings.%s %d is outside %d..%d".formatted(field, value, min, max));
+            throw new InvalidFieldException(
+                    "settings." + field, "settings.%s %d is outside %d..%d".formatted(field, value, min, max));
         }
     }
 
@@ -90,7 +95,8 @@ public record WebhookPatch(
      */
     public Webhook create(String name) {
         if (url.isEmpty() || secrets.isEmpty()) {
-            throw new IllegalArgumentException("settings.%s is required".formatted(url.isEmpty() ? "url" : "secrets"));
+            String field = url.isEmpty() ? "settings.url" : "settings.secrets";
+            throw new InvalidFieldException(field, field + " is required");
         }
         return applyTo(new Webhook(
                 ObjectName.require("webhook name", name),

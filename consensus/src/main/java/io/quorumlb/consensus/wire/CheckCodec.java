@@ -12,6 +12,7 @@ import io.quorumlb.consensus.monitor.ProbeBytes;
 import io.quorumlb.consensus.monitor.ProbeStep;
 import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.StatusCodes;
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.MonitorType;
 import java.util.ArrayList;
@@ -117,8 +118,8 @@ final class CheckCodec {
             try {
                 steps.add(ProbeStep.parse(step));
             } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(
-                        "monitor.steps: step %d: %s".formatted(steps.size() + 1, e.getMessage()), e);
+                throw new InvalidFieldException(
+                        "monitor.steps", "monitor.steps: step %d: %s".formatted(steps.size() + 1, e.getMessage()), e);
             }
         }
         return new MonitorCheck.Dialogue(steps, tls);

@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.wire;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.MonitorType;
 import java.util.Optional;
@@ -47,8 +48,10 @@ final class CheckFields {
         for (FieldDescriptor field : message.getAllFields().keySet()) {
             Optional<ProbeKind> other = kindOf(field).filter(kind -> !kind.includes(message.getType()));
             if (other.isPresent()) {
-                throw new IllegalArgumentException("monitor.%s applies only to %s probe%s"
-                        .formatted(field.getName(), other.get().description, hint(message.getType(), field)));
+                throw new InvalidFieldException(
+                        "monitor." + field.getName(),
+                        "monitor.%s applies only to %s probe%s"
+                                .formatted(field.getName(), other.get().description, hint(message.getType(), field)));
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.wire;
 
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.SetWhenEmpty;
 
@@ -43,7 +44,8 @@ public final class EmptyPolicyCodec {
     public static EmptyPolicy fromWire(io.quorumlb.proto.v1.EmptyPolicy policy, String fallbackPool) {
         boolean isFallback = policy == io.quorumlb.proto.v1.EmptyPolicy.EMPTY_POLICY_FALLBACK_POOL;
         if (isFallback == fallbackPool.isEmpty()) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    "listener.fallback_pool",
                     isFallback
                             ? "listener.fallback_pool is empty: EMPTY_POLICY_FALLBACK_POOL needs a pool name"
                             : "listener.fallback_pool '%s' must be empty with %s".formatted(fallbackPool, policy));

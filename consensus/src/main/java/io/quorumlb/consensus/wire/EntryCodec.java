@@ -8,6 +8,7 @@ import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.proto.v1.AssignGateways;
 import io.quorumlb.proto.v1.Batch;
 import io.quorumlb.proto.v1.CommitGeneration;
@@ -341,7 +342,7 @@ public final class EntryCodec {
                     message.getSegmentId(), WireField.parse(field + ".home", message.getHome(), NodeId::new));
             NodeId owner = WireField.parse(field + ".owner", message.getOwner(), NodeId::new);
             if (owners.putIfAbsent(gateway, owner) != null) {
-                throw new IllegalArgumentException("%s names %s twice".formatted(field, gateway));
+                throw new InvalidFieldException(field, "%s names %s twice".formatted(field, gateway));
             }
         }
         return owners;

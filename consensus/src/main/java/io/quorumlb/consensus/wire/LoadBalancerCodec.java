@@ -4,6 +4,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.LoadBalancer.State;
 import io.quorumlb.consensus.model.Overflow;
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.proto.v1.LoadBalancerState;
@@ -58,8 +59,10 @@ public final class LoadBalancerCodec {
         }
         IpAddress vip = WireField.parse(field, text, IpAddress::parse);
         if (vip.family() != family) {
-            throw new IllegalArgumentException("%s: %s is %s, %s expected"
-                    .formatted(field, vip, vip.family().label(), family.label()));
+            throw new InvalidFieldException(
+                    field,
+                    "%s: %s is %s, %s expected"
+                            .formatted(field, vip, vip.family().label(), family.label()));
         }
         return Optional.of(vip);
     }

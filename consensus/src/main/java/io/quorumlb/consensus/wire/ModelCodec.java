@@ -9,6 +9,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
@@ -77,7 +78,8 @@ public final class ModelCodec {
             NodeId node = WireField.parse("segment.gateways.node", gateway.getNode(), NodeId::new);
             IpAddress address = WireField.parse("segment.gateways.address", gateway.getAddress(), IpAddress::parse);
             if (gateways.computeIfAbsent(address.family(), _ -> new TreeMap<>()).putIfAbsent(node, address) != null) {
-                throw new IllegalArgumentException(
+                throw new InvalidFieldException(
+                        "segment.gateways",
                         "segment.gateways: node %s has two addresses of the same address family, one expected"
                                 .formatted(node));
             }
@@ -105,7 +107,8 @@ public final class ModelCodec {
             if (!sources.computeIfAbsent(address.family(), _ -> new TreeMap<>())
                     .computeIfAbsent(node, _ -> new TreeSet<>())
                     .add(address)) {
-                throw new IllegalArgumentException("segment.source_addresses: %s is listed twice".formatted(address));
+                throw new InvalidFieldException(
+                        "segment.source_addresses", "segment.source_addresses: %s is listed twice".formatted(address));
             }
         }
         return sources;
@@ -141,15 +144,17 @@ public final class ModelCodec {
                     .flatMap(addresses -> addresses)
                     .findFirst()
                     .ifPresent(address -> {
-                        throw new IllegalArgumentException(
-                                "%s is not set, but %s has that address family".formatted(field, address));
+                        throw new InvalidFieldException(
+                                field, "%s is not set, but %s has that address family".formatted(field, address));
                     });
             return Optional.empty();
         }
         IpPrefix prefix = WireField.parse(field, text, IpPrefix::parse);
         if (prefix.family() != family) {
-            throw new IllegalArgumentException("%s: %s is %s, %s expected"
-                    .formatted(field, prefix, prefix.family().label(), family.label()));
+            throw new InvalidFieldException(
+                    field,
+                    "%s: %s is %s, %s expected"
+                            .formatted(field, prefix, prefix.family().label(), family.label()));
         }
         return Optional.of(new Segment.Network(prefix, ofFamily, router, sourcesOfFamily));
     }

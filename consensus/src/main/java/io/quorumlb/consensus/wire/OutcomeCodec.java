@@ -2,10 +2,12 @@ package io.quorumlb.consensus.wire;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.legacy.LegacyTexts;
 import io.quorumlb.proto.v1.Done;
 import io.quorumlb.proto.v1.EntryOutcome;
 import io.quorumlb.proto.v1.Refused;
 import java.nio.ByteBuffer;
+import java.util.Map;
 
 /** Converts the outcomes of log entries. Decoding throws IllegalArgumentException. */
 public final class OutcomeCodec {
@@ -56,14 +58,17 @@ public final class OutcomeCodec {
                 .setCause(WireEnums.REJECTION_CAUSE.toWire(rejection.cause()))
                 .setField(rejection.field())
                 .setMessage(rejection.message())
+                .putAllDetails(RejectionDetailCodec.toWire(rejection))
                 .build();
     }
 
-    /** Returns the rejection of a message. */
+    /** Returns the rejection of a message. A leader of the previous release sends no details. */
     public static Outcome.Rejected fromWire(Refused message) {
+        Outcome.Cause cause = WireEnums.REJECTION_CAUSE.fromWire("refused.cause", message.getCause());
+        Map<String, String> details = message.getDetailsCount() == 0
+                ? LegacyTexts.rejectionDetails(message.getMessage())
+                : message.getDetailsMap();
         return new Outcome.Rejected(
-                WireEnums.REJECTION_CAUSE.fromWire("refused.cause", message.getCause()),
-                message.getField(),
-                message.getMessage());
+                cause, message.getField(), message.getMessage(), RejectionDetailCodec.fromWire(cause, details));
     }
 }

@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.model.PoolTimeout;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.wire.FieldBindings.Binding;
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.Tunnel;
 import io.quorumlb.proto.v1.PoolOrBuilder;
 import java.time.Duration;
@@ -159,7 +160,8 @@ public final class PoolCodec {
             return Optional.of(new FollowedPool(name, WireField.number("pool.port", port)));
         }
         if (port != 0) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    "pool.port",
                     "pool.port %s is set without follow: only a linked pool has one port for all members"
                             .formatted(Integer.toUnsignedString(port)));
         }

@@ -2,6 +2,7 @@ package io.quorumlb.consensus.wire;
 
 import io.quorumlb.consensus.monitor.CaCertificates;
 import io.quorumlb.consensus.monitor.ProbeTls.Trust;
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ProbeTls;
 import java.util.Optional;
@@ -28,7 +29,8 @@ final class ProbeTlsCodec {
     /** Returns the TLS settings of a probe type that requires TLS. */
     static io.quorumlb.consensus.monitor.ProbeTls required(HealthMonitor message) {
         if (message.getTls() == ProbeTls.PROBE_TLS_OFF) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    "monitor.tls",
                     "monitor.tls is PROBE_TLS_OFF, but this probe type requires TLS: only gRPC and MONITOR_TYPE_HTTP probes can use plaintext");
         }
         return fromWire(message)
@@ -52,16 +54,19 @@ final class ProbeTlsCodec {
                         "PROBE_TLS_OFF, PROBE_TLS_SYSTEM, PROBE_TLS_AUTHORITY or PROBE_TLS_ANY");
         };
         if (authority && !(trust.isPresent() && trust.get() instanceof Trust.CustomCa)) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    "monitor.tls_authority",
                     "monitor.tls_authority conflicts with %s: set only one of them".formatted(message.getTls()));
         }
         boolean plain = trust.isEmpty() && message.getType() == io.quorumlb.proto.v1.MonitorType.MONITOR_TYPE_GRPC;
         if (plain && !message.getTlsName().isEmpty()) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    "monitor.tls_name",
                     "monitor.tls_name '%s' requires TLS: set monitor.tls".formatted(message.getTlsName()));
         }
         if (plain && !message.getTlsClientCertificate().isEmpty()) {
-            throw new IllegalArgumentException("monitor.tls_client_certificate requires TLS: set monitor.tls");
+            throw new InvalidFieldException(
+                    "monitor.tls_client_certificate", "monitor.tls_client_certificate requires TLS: set monitor.tls");
         }
         return trust.map(trusted -> new io.quorumlb.consensus.monitor.ProbeTls(
                 trusted, message.getTlsName(), message.getTlsClientCertificate()));

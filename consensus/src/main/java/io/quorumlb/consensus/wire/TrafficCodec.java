@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.wire;
 
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
@@ -31,7 +32,8 @@ final class TrafficCodec {
             case PROTOCOL_ANY -> {
                 requireNoPorts("with PROTOCOL_ANY", message);
                 if (message.getAllPorts()) {
-                    throw new IllegalArgumentException("listener.all_ports: PROTOCOL_ANY has no ports, false expected");
+                    throw new InvalidFieldException(
+                            "listener.all_ports", "listener.all_ports: PROTOCOL_ANY has no ports, false expected");
                 }
                 yield new Traffic.Everything();
             }
@@ -49,14 +51,15 @@ final class TrafficCodec {
         int first = port("listener.port", message.getPort());
         int last = message.getPortLast() == 0 ? first : port("listener.port_last", message.getPortLast());
         if (last < first) {
-            throw new IllegalArgumentException(
-                    "listener.port_last %d is below the first port %d".formatted(last, first));
+            throw new InvalidFieldException(
+                    "listener.port_last", "listener.port_last %d is below the first port %d".formatted(last, first));
         }
         OptionalInt memberPort = message.getMemberPort() == 0
                 ? OptionalInt.empty()
                 : OptionalInt.of(port("listener.member_port", message.getMemberPort()));
         if (memberPort.isPresent() && last > first) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    "listener.member_port",
                     ("listener.member_port %d cannot be used with ports %d-%d: only a single port can be translated, because a reply"
                                     + " could not be mapped back to its original port")
                             .formatted(memberPort.getAsInt(), first, last));
@@ -66,7 +69,8 @@ final class TrafficCodec {
 
     private static int port(String field, int port) {
         if (port < 1 || port > PortRange.PORT_MAX) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    field,
                     "%s %s is outside 1..%d".formatted(field, Integer.toUnsignedString(port), PortRange.PORT_MAX));
         }
         return port;
@@ -80,8 +84,8 @@ final class TrafficCodec {
 
     private static void requireZero(String field, int value, String condition) {
         if (value != 0) {
-            throw new IllegalArgumentException(
-                    "%s %s: 0 expected %s".formatted(field, Integer.toUnsignedString(value), condition));
+            throw new InvalidFieldException(
+                    field, "%s %s: 0 expected %s".formatted(field, Integer.toUnsignedString(value), condition));
         }
     }
 

@@ -9,6 +9,7 @@ import io.quorumlb.consensus.webhook.WebhookEventType;
 import io.quorumlb.consensus.webhook.WebhookPatch;
 import io.quorumlb.consensus.webhook.WebhookSecret;
 import io.quorumlb.consensus.webhook.WebhookUrl;
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.proto.v1.StoredWebhookEvent;
 import io.quorumlb.proto.v1.WebhookAttemptEntry;
 import io.quorumlb.proto.v1.WebhookEntry;
@@ -58,8 +59,8 @@ public final class WebhookCodec {
                     ? new ProbeTls.Trust.SystemCas()
                     : new ProbeTls.Trust.CustomCa(new CaCertificates(pem));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    String.valueOf(e.getMessage()).replace("tls_authority", "settings.ca"), e);
+            throw new InvalidFieldException(
+                    "settings.ca", String.valueOf(e.getMessage()).replace("tls_authority", "settings.ca"), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.wire;
 
+import io.quorumlb.net.InvalidFieldException;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
@@ -83,7 +84,7 @@ public final class WireEnum<E extends Enum<E>, W extends Enum<W>> {
      */
     public E fromWire(String field, W wireValue) {
         return value(wireValue)
-                .orElseThrow(() ->
-                        new IllegalArgumentException("%s is %s: %s expected".formatted(field, wireValue, expected)));
+                .orElseThrow(() -> new InvalidFieldException(
+                        field, "%s is %s: %s expected".formatted(field, wireValue, expected)));
     }
 }

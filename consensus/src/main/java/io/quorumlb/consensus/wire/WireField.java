@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.wire;
 
 import io.quorumlb.maglev.Digest;
+import io.quorumlb.net.InvalidFieldException;
 import java.util.function.Function;
 
 /** Decodes single fields of wire messages. Every error names the field and its value. */
@@ -12,7 +13,7 @@ final class WireField {
         try {
             return parser.apply(value);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("%s: %s".formatted(field, e.getMessage()), e);
+            throw new InvalidFieldException(field, "%s: %s".formatted(field, e.getMessage()), e);
         }
     }
 
@@ -24,7 +25,8 @@ final class WireField {
     /** Returns an unsigned field as a number 0..2147483647; the model checks narrower ranges. */
     static int number(String field, int value) {
         if (value < 0) {
-            throw new IllegalArgumentException(
+            throw new InvalidFieldException(
+                    field,
                     "%s %s is outside 0..%d".formatted(field, Integer.toUnsignedString(value), Integer.MAX_VALUE));
         }
         return value;
@@ -33,19 +35,19 @@ final class WireField {
     /** Returns an unsigned field as a number 0..9223372036854775807. */
     static long number(String field, long value) {
         if (value < 0) {
-            throw new IllegalArgumentException(
-                    "%s %s is outside 0..%d".formatted(field, Long.toUnsignedString(value), Long.MAX_VALUE));
+            throw new InvalidFieldException(
+                    field, "%s %s is outside 0..%d".formatted(field, Long.toUnsignedString(value), Long.MAX_VALUE));
         }
         return value;
     }
 
     /** Returns the error for an enum field that is unset or has an unknown value. */
     static IllegalArgumentException unknownEnum(String field, Enum<?> value, String known) {
-        return new IllegalArgumentException("%s is %s: %s expected".formatted(field, value, known));
+        return new InvalidFieldException(field, "%s is %s: %s expected".formatted(field, value, known));
     }
 
     /** Returns the error for an unset message field. */
     static IllegalArgumentException missing(String field) {
-        return new IllegalArgumentException("%s is not set".formatted(field));
+        return new InvalidFieldException(field, "%s is not set".formatted(field));
     }
 }

@@ -8,6 +8,7 @@ import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.run.Rejection;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.net.IpAddress;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,9 +38,6 @@ import picocli.CommandLine.Parameters;
                         + " until the new one serves. After an interruption, repeat the command to resume.",
         footer = "lbctl member replace web/be1 10.20.0.9 --deadline 30m")
 public final class MemberReplace implements SessionCommand {
-    /** Matches the error for adding a member to a linked pool. */
-    private static final Pattern FOLLOWED = Pattern.compile("pool '[^']+' follows '([^']+)'");
-
     @SuppressWarnings("NullAway.Init") // required, so picocli sets it before the command runs
     @Parameters(
             index = "0",
@@ -174,12 +171,12 @@ public final class MemberReplace implements SessionCommand {
                     CreateMemberResponse::getRevision,
                     "%s created at %s".formatted(next, newAddress(before)));
         } catch (CommandFailure failure) {
-            Matcher followed = FOLLOWED.matcher(failure.message());
-            if (followed.find()) {
+            Optional<String> followed = failure.rejection().flatMap(Rejection::followedPool);
+            if (followed.isPresent()) {
                 throw new CommandFailure(
                         ExitCode.FAILURE,
                         "rejected: pool '%s' follows '%s'; run 'lbctl member replace %s/%s %s' to replace the member in both"
-                                .formatted(old.pool(), followed.group(1), followed.group(1), old.member(), address));
+                                .formatted(old.pool(), followed.get(), followed.get(), old.member(), address));
             }
             throw failure;
         }

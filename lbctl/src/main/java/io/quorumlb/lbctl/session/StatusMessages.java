@@ -11,6 +11,7 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.Rejection;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Converts the client library's errors into an exit code and a one-line message with a next step. */
@@ -18,11 +19,12 @@ final class StatusMessages {
     private StatusMessages() {}
 
     static CommandFailure failure(RejectedException e) {
-        return describe(e.code(), e.getMessage()).withRejection(new Rejection(e.code(), e.reason(), e.fieldErrors()));
+        return describe(e.code(), e.getMessage(), e.metadata())
+                .withRejection(new Rejection(e.code(), e.reason(), e.metadata(), e.fieldErrors()));
     }
 
     static CommandFailure failure(WatchExpiredException e) {
-        return describe(Status.Code.OUT_OF_RANGE, e.getMessage());
+        return describe(Status.Code.OUT_OF_RANGE, e.getMessage(), Map.of());
     }
 
     static CommandFailure failure(CredentialsException e) {
@@ -45,7 +47,7 @@ final class StatusMessages {
             EndpointFailure last = failures.getLast();
             if (last.kind() == EndpointFailure.Kind.UNKNOWN_OUTCOME
                     && last.code().isPresent()) {
-                return describe(last.code().get(), last.message());
+                return describe(last.code().get(), last.message(), Map.of());
             }
         }
         String reasons = failures.isEmpty()
@@ -66,29 +68,24 @@ final class StatusMessages {
         };
     }
 
-    private static CommandFailure describe(Status.Code code, String description) {
+    private static CommandFailure describe(Status.Code code, String description, Map<String, String> metadata) {
         String message = description.strip().lines().findFirst().orElseThrow().strip();
+        boolean aboutName = metadata.containsKey("name") && !metadata.containsKey("value");
         return switch (code) {
             case INVALID_ARGUMENT, OUT_OF_RANGE -> rejected(message, "correct the value and retry");
             case NOT_FOUND ->
-                // Current nodes already list the existing names in the message.
-                message.endsWith("does not exist")
+                // The hint of a node lists the existing names.
+                aboutName && !metadata.containsKey("hinted")
                         ? rejected(message, "list the existing objects and check the name")
                         : rejected(message);
             case ALREADY_EXISTS ->
                 rejected(
                         message,
-                        message.endsWith("exists already")
+                        aboutName
                                 ? "choose another name, or delete the existing one first"
                                 : "choose another value, or change the existing object");
-            case FAILED_PRECONDITION ->
-                // Most of these messages already include a next step.
-                message.contains(": ") ? rejected(message) : rejected(message, "resolve this and retry");
-            // Waiting never resolves a revision conflict, and the node names the next step itself.
-            case ABORTED ->
-                message.contains(": ")
-                        ? rejected(message)
-                        : rejected(message, "read the current state, then run the command again");
+            // The next step depends on the cause, so the node names it.
+            case FAILED_PRECONDITION, ABORTED -> rejected(message);
             case RESOURCE_EXHAUSTED -> rejected(message, "retry shortly");
             case PERMISSION_DENIED -> rejected(message, "or ask a user who has that role");
             case UNAUTHENTICATED -> rejected(message, "'lbctl config set-context' saves the credentials");

@@ -5,13 +5,18 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.BadRequest;
 import com.google.rpc.ErrorInfo;
 import io.grpc.Status;
+import io.quorumlb.legacy.LegacyTexts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** A node rejected the request, and nothing was written. The message is the node's own. */
 public final class RejectedException extends QuorumlbException {
     private static final long serialVersionUID = 1L;
+
+    private static final Set<Status.Code> WITH_DETAILS =
+            Set.of(Status.Code.NOT_FOUND, Status.Code.ALREADY_EXISTS, Status.Code.FAILED_PRECONDITION);
 
     private final Status.Code code;
     private final ErrorInfo info;
@@ -46,6 +51,12 @@ public final class RejectedException extends QuorumlbException {
                         .toList();
             }
         }
+        if (!info.containsMetadata("kind") && !info.containsMetadata("follows") && WITH_DETAILS.contains(code)) {
+            // A node of the previous release states these facts only in the message.
+            info = info.toBuilder()
+                    .putAllMetadata(LegacyTexts.rejectionDetails(message))
+                    .build();
+        }
         var only = new FieldError(info.getMetadataOrDefault("field", ""), message);
         return new RejectedException(
                 message,
@@ -66,7 +77,7 @@ public final class RejectedException extends QuorumlbException {
     }
 
     /**
-     * Returns the metadata of the {@code google.rpc.ErrorInfo}, such as {@code field}, {@code value} and {@code limit}.
+     * Returns the metadata of the {@code google.rpc.ErrorInfo}, such as {@code field}, {@code kind}, {@code name} and {@code limit}.
      */
     public Map<String, String> metadata() {
         return info.getMetadataMap();

@@ -352,7 +352,7 @@ final class Simulation {
         }
         operators.write(node, command, outcome -> {
             boolean done = outcome.filter(answer -> answer instanceof Outcome.Done
-                            || (answer instanceof Outcome.Rejected(var cause, String _, String _)
+                            || (answer instanceof Outcome.Rejected(var cause, String _, String _, var _)
                                     && cause == Outcome.Cause.ALREADY_EXISTS))
                     .isPresent();
             if (done) {

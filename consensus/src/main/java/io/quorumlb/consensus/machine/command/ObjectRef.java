@@ -29,31 +29,48 @@ public record ObjectRef(ObjectKind kind, String name) {
             case Command.CreateLoadBalancer(var loadBalancer) -> loadBalancer(loadBalancer.name());
             case Command.SetLoadBalancer(String name, var _, var _, var _) -> loadBalancer(name);
             case Command.DeleteLoadBalancer(String name) -> loadBalancer(name);
-            case Command.CreatePrefixList(var list) -> new ObjectRef(ObjectKind.PREFIX_LIST, list.name());
-            case Command.UpdatePrefixList update -> new ObjectRef(ObjectKind.PREFIX_LIST, update.name());
-            case Command.DeletePrefixList(String name) -> new ObjectRef(ObjectKind.PREFIX_LIST, name);
+            case Command.CreatePrefixList(var list) -> prefixList(list.name());
+            case Command.UpdatePrefixList update -> prefixList(update.name());
+            case Command.DeletePrefixList(String name) -> prefixList(name);
             case Command.SetLabels(var kind, String name, var _) -> new ObjectRef(kind, name);
         };
     }
 
-    private static ObjectRef segment(String name) {
+    public static ObjectRef segment(String name) {
         return new ObjectRef(ObjectKind.SEGMENT, name);
     }
 
-    private static ObjectRef pool(String name) {
+    public static ObjectRef pool(String name) {
         return new ObjectRef(ObjectKind.POOL, name);
     }
 
-    private static ObjectRef member(String pool, String name) {
+    public static ObjectRef member(String pool, String name) {
         return new ObjectRef(ObjectKind.MEMBER, pool + "/" + name);
     }
 
-    private static ObjectRef listener(String name) {
+    public static ObjectRef listener(String name) {
         return new ObjectRef(ObjectKind.LISTENER, name);
     }
 
-    private static ObjectRef loadBalancer(String name) {
+    public static ObjectRef loadBalancer(String name) {
         return new ObjectRef(ObjectKind.LOAD_BALANCER, name);
+    }
+
+    public static ObjectRef prefixList(String name) {
+        return new ObjectRef(ObjectKind.PREFIX_LIST, name);
+    }
+
+    /** Returns the name without a member's pool. */
+    public String simpleName() {
+        return kind == ObjectKind.MEMBER ? name.substring(name.indexOf('/') + 1) : name;
+    }
+
+    /** Returns the reference for a message, for example {@code member 'be1' in pool 'web'}. */
+    public String describe() {
+        String described = "%s '%s'".formatted(kind.displayName(), simpleName());
+        return kind == ObjectKind.MEMBER && !pool().isEmpty()
+                ? "%s in pool '%s'".formatted(described, pool())
+                : described;
     }
 
     /** Returns a member's pool name. */
@@ -65,7 +82,10 @@ public record ObjectRef(ObjectKind kind, String name) {
     public Rejected qualify(Rejected rejection) {
         String field = rejection.field().substring(rejection.field().indexOf('.') + 1);
         return new Rejected(
-                rejection.cause(), "%s.%s".formatted(this, field), "%s: %s".formatted(this, rejection.message()));
+                rejection.cause(),
+                "%s.%s".formatted(this, field),
+                "%s: %s".formatted(this, rejection.message()),
+                rejection.detail());
     }
 
     /** Returns the reference as a path, for example {@code members[web/be1]}. */

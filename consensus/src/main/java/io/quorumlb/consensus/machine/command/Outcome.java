@@ -1,5 +1,7 @@
 package io.quorumlb.consensus.machine.command;
 
+import java.util.Optional;
+
 /** The outcome of applying a command. */
 public sealed interface Outcome {
     /**
@@ -17,8 +19,19 @@ public sealed interface Outcome {
      * @param cause the kind of rejection
      * @param field the path of the offending field, for example {@code member.address}
      * @param message a readable explanation with the value and the limit
+     * @param detail the facts that programs act on
      */
-    record Rejected(Cause cause, String field, String message) implements Outcome {}
+    record Rejected(Cause cause, String field, String message, Optional<RejectionDetail> detail) implements Outcome {
+        /** Creates a rejection without a detail. */
+        public Rejected(Cause cause, String field, String message) {
+            this(cause, field, message, Optional.empty());
+        }
+
+        /** Returns this rejection with a detail. */
+        public Rejected withDetail(RejectionDetail other) {
+            return new Rejected(cause, field, message, Optional.of(other));
+        }
+    }
 
     /** The kinds of rejection. */
     enum Cause {

@@ -2,10 +2,11 @@ package io.quorumlb.consensus.machine.command;
 
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.machine.command.Outcome.Rejected;
+import io.quorumlb.consensus.model.ObjectKind;
 
 /**
- * Factories for the rejections that all edits share. Clients and other nodes match on the endings "does not exist" and
- * "exists already", so those must not change.
+ * Factories for the rejections that all edits share. Nodes and clients of the previous release parse the messages that
+ * have a {@link RejectionDetail}, so those must not change.
  */
 public final class Rejections {
     private Rejections() {}
@@ -18,12 +19,31 @@ public final class Rejections {
         return new Rejected(Cause.LIMIT, field, message);
     }
 
-    public static Rejected notFound(String field, String object) {
-        return new Rejected(Cause.NOT_FOUND, field, object + " does not exist");
+    public static Rejected notFound(String field, ObjectRef object) {
+        return new Rejected(Cause.NOT_FOUND, field, object.describe() + " does not exist")
+                .withDetail(new RejectionDetail.Missing(object));
     }
 
-    public static Rejected exists(String field, String object) {
-        return new Rejected(Cause.ALREADY_EXISTS, field, object + " exists already");
+    public static Rejected exists(String field, ObjectRef object) {
+        return new Rejected(Cause.ALREADY_EXISTS, field, object.describe() + " exists already")
+                .withDetail(new RejectionDetail.Duplicate(object));
+    }
+
+    /** Returns the rejection of a value that another object has. */
+    public static Rejected taken(String field, String value, ObjectRef holder) {
+        var taken = new RejectionDetail.Taken(value, holder);
+        return new Rejected(Cause.ALREADY_EXISTS, field, describe(taken)).withDetail(taken);
+    }
+
+    /** Returns the message of {@link #taken}. */
+    public static String describe(RejectionDetail.Taken taken) {
+        ObjectKind kind = taken.holder().kind();
+        return "%s as %s%s '%s' exists already"
+                .formatted(
+                        taken.value(),
+                        kind == ObjectKind.LOAD_BALANCER ? "that of " : "",
+                        kind.displayName(),
+                        taken.holder().simpleName());
     }
 
     public static Rejected inUse(String object, String user) {

@@ -106,7 +106,7 @@ final class DiscoveryEdits {
                 .filter(_ -> !pool.dns().equals(before.pools().find(pool.id()).flatMap(Pool::dns)))
                 .flatMap(DnsSource::segment)
                 .filter(name -> next.segment(name).isEmpty())
-                .map(name -> Rejections.notFound("pool.dns.segment", "segment '%s'".formatted(name)));
+                .map(name -> Rejections.notFound("pool.dns.segment", ObjectRef.segment(name)));
     }
 
     /** Rejects the deletion of a segment that a pool's DNS source names, unless another one takes its name. */

@@ -3,11 +3,13 @@ package io.quorumlb.consensus.machine.edit;
 import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Rejections;
 import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Segment;
 import java.util.Optional;
 
@@ -35,7 +37,7 @@ final class LabelEdits {
         Optional<Segment> segment = transaction.segment(name);
         segment.ifPresent(it -> transaction.put(it.withMeta(it.meta().withLabels(labels))));
         return segment.map(it -> Edits.success(it.id()))
-                .orElseGet(() -> Rejections.notFound("segment.name", "segment '%s'".formatted(name)));
+                .orElseGet(() -> Rejections.notFound("segment.name", ObjectRef.segment(name)));
     }
 
     private static Outcome member(ConfigTransaction transaction, String path, Labels labels) {
@@ -44,13 +46,13 @@ final class LabelEdits {
         Optional<Member> member = transaction.pool(pool).flatMap(it -> transaction.member(it.id(), name));
         member.ifPresent(it -> transaction.put(MemberFields.LABELS.set(it, labels)));
         return member.map(it -> Edits.success(it.id()))
-                .orElseGet(() -> Rejections.notFound("member.name", "member '%s'".formatted(path)));
+                .orElseGet(() -> Rejections.notFound("member.name", new ObjectRef(ObjectKind.MEMBER, path)));
     }
 
     private static Outcome listener(ConfigTransaction transaction, String name, Labels labels) {
         Optional<Listener> listener = transaction.listener(name);
         listener.ifPresent(it -> transaction.putLabelled(it.withMeta(it.meta().withLabels(labels))));
         return listener.map(it -> Edits.success(it.id()))
-                .orElseGet(() -> Rejections.notFound("listener.name", "listener '%s'".formatted(name)));
+                .orElseGet(() -> Rejections.notFound("listener.name", ObjectRef.listener(name)));
     }
 }

@@ -6,6 +6,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.machine.command.Outcome.Rejected;
+import io.quorumlb.consensus.machine.command.RejectionDetail;
 import io.quorumlb.consensus.machine.command.Rejections;
 import io.quorumlb.consensus.machine.edit.ConfigValidator.ValidationError;
 import io.quorumlb.consensus.model.AdminState;
@@ -80,7 +81,7 @@ final class LinkedPools {
         String name = pool.follow().map(FollowedPool::name).orElse("");
         Optional<Pool> followed = edited.pool(name);
         if (followed.isEmpty()) {
-            return Optional.of(Rejections.notFound("pool.follow", "pool '%s'".formatted(name)));
+            return Optional.of(Rejections.notFound("pool.follow", ObjectRef.pool(name)));
         }
         if (name.equals(pool.name())) {
             return Optional.of(Rejections.invalid(
@@ -189,7 +190,8 @@ final class LinkedPools {
                                                                 pool.name(),
                                                                 followed.name(),
                                                                 error.rejection()
-                                                                        .message())))))
+                                                                        .message()),
+                                                error.rejection().detail()))))
                         .orElse(error);
     }
 
@@ -238,9 +240,10 @@ final class LinkedPools {
     static Rejected rejectMemberEdit(Pool pool, String path, String verb) {
         String followed = pool.follow().map(FollowedPool::name).orElse("");
         return new Rejected(
-                Cause.IN_USE,
-                "member.pool",
-                "pool '%s' follows '%s' and mirrors its members: use 'lbctl member %s %s%s'"
-                        .formatted(pool.name(), followed, verb, followed, path.substring(path.indexOf('/'))));
+                        Cause.IN_USE,
+                        "member.pool",
+                        "pool '%s' follows '%s' and mirrors its members: use 'lbctl member %s %s%s'"
+                                .formatted(pool.name(), followed, verb, followed, path.substring(path.indexOf('/'))))
+                .withDetail(new RejectionDetail.Linked(followed));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.machine.edit;
 
+import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Rejected;
 import io.quorumlb.consensus.machine.command.Rejections;
@@ -36,10 +37,10 @@ final class ListenerEdits {
     static Outcome create(ConfigTransaction transaction, String poolName, Listener listener) {
         Optional<Pool> pool = transaction.pool(poolName);
         if (pool.isEmpty()) {
-            return Rejections.notFound("listener.pool", "pool '%s'".formatted(poolName));
+            return Rejections.notFound("listener.pool", ObjectRef.pool(poolName));
         }
         if (transaction.listener(listener.name()).isPresent()) {
-            return Rejections.exists("listener.name", "listener '%s'".formatted(listener.name()));
+            return Rejections.exists("listener.name", ObjectRef.listener(listener.name()));
         }
         return transaction.nextId(ObjectKind.LISTENER).isEmpty()
                 ? Rejections.idsExhausted("listener")
@@ -49,7 +50,7 @@ final class ListenerEdits {
     static Outcome set(ConfigTransaction transaction, String poolName, Listener desired) {
         Optional<Pool> pool = transaction.pool(poolName);
         if (pool.isEmpty()) {
-            return Rejections.notFound("listener.pool", "pool '%s'".formatted(poolName));
+            return Rejections.notFound("listener.pool", ObjectRef.pool(poolName));
         }
         return update(
                 transaction,
@@ -74,7 +75,7 @@ final class ListenerEdits {
     }
 
     private static Outcome notFound(String name) {
-        return Rejections.notFound("listener.name", "listener '%s'".formatted(name));
+        return Rejections.notFound("listener.name", ObjectRef.listener(name));
     }
 
     /** Returns the first new or changed listener that conflicts with another listener or a pool. */
@@ -149,15 +150,15 @@ final class ListenerEdits {
         Optional<Listener> overlapping = others.stream()
                 .filter(other -> !other.traffic().canShareVipWith(listener.traffic()))
                 .findFirst();
-        return overlapping.map(other ->
-                other.traffic().ports().equals(listener.traffic().ports())
-                        ? Rejections.exists(
-                                "listener.vip",
-                                "%s %s as listener '%s'".formatted(listener.vip(), listener.traffic(), other.name()))
-                        : Rejections.invalid(
-                                "listener.port",
-                                "ports %s of %s overlap %s of listener '%s': ranges may be nested, but may not partially overlap"
-                                        .formatted(listener.traffic(), listener.vip(), other.traffic(), other.name())));
+        return overlapping.map(other -> other.traffic()
+                        .ports()
+                        .equals(listener.traffic().ports())
+                ? Rejections.taken(
+                        "listener.vip", listener.vip() + " " + listener.traffic(), ObjectRef.listener(other.name()))
+                : Rejections.invalid(
+                        "listener.port",
+                        "ports %s of %s overlap %s of listener '%s': ranges may be nested, but may not partially overlap"
+                                .formatted(listener.traffic(), listener.vip(), other.traffic(), other.name())));
     }
 
     private static Optional<Rejected> checkRangeCount(List<Listener> others, Listener listener) {
@@ -185,7 +186,7 @@ final class ListenerEdits {
         }
         Optional<Pool> pool = next.pool(name.get());
         if (pool.isEmpty()) {
-            return Optional.of(Rejections.notFound("listener.fallback_pool", "pool '%s'".formatted(name.get())));
+            return Optional.of(Rejections.notFound("listener.fallback_pool", ObjectRef.pool(name.get())));
         }
         return pool.filter(it -> it.id() == listener.poolId())
                 .map(own -> Rejections.invalid(

@@ -26,7 +26,7 @@ final class LoadBalancerEdits {
 
     static Outcome create(ConfigTransaction transaction, LoadBalancer loadBalancer) {
         if (transaction.loadBalancer(loadBalancer.name()).isPresent()) {
-            return Rejections.exists("load_balancer.name", "load balancer '%s'".formatted(loadBalancer.name()));
+            return Rejections.exists("load_balancer.name", ObjectRef.loadBalancer(loadBalancer.name()));
         }
         return transaction.nextId(ObjectKind.LOAD_BALANCER).isEmpty()
                 ? Rejections.idsExhausted("load_balancer")
@@ -61,7 +61,7 @@ final class LoadBalancerEdits {
     }
 
     private static Outcome notFound(String name) {
-        return Rejections.notFound("load_balancer.name", "load balancer '%s'".formatted(name));
+        return Rejections.notFound("load_balancer.name", ObjectRef.loadBalancer(name));
     }
 
     /** Returns the first conflict among the touched load balancers and the listeners on their VIPs. */
@@ -83,9 +83,8 @@ final class LoadBalancerEdits {
                     return toError(
                             touched.loadBalancers,
                             loadBalancer.id(),
-                            Optional.of(Rejections.exists(
-                                    "load_balancer.vip",
-                                    "VIP %s as that of load balancer '%s'".formatted(vip, other.name()))));
+                            Optional.of(Rejections.taken(
+                                    "load_balancer.vip", "VIP " + vip, ObjectRef.loadBalancer(other.name()))));
                 }
             }
         }
@@ -175,7 +174,7 @@ final class LoadBalancerEdits {
                         "listener.vip",
                         "VIP %s does not belong to load balancer '%s' (%s)"
                                 .formatted(listener.vip(), it.name(), it.addresses())))
-                .orElseGet(() -> Rejections.notFound("listener.load_balancer", "load balancer '%s'".formatted(name))));
+                .orElseGet(() -> Rejections.notFound("listener.load_balancer", ObjectRef.loadBalancer(name))));
     }
 
     /** Rejects the deletion of a load balancer that a listener still names. */

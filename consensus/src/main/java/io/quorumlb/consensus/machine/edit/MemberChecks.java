@@ -75,7 +75,7 @@ final class MemberChecks {
     private Optional<ValidationError> toDuplicateError(Member member, Member duplicate) {
         String pool = next.pools().find(duplicate.poolId()).map(Pool::name).orElse("");
         Rejected exists =
-                Rejections.exists("member.address", "%s as member '%s'".formatted(member.key(), duplicate.name()));
+                Rejections.taken("member.address", member.key().toString(), ObjectRef.member(pool, duplicate.name()));
         return toError(touched.members, member, exists)
                 .or(() -> Optional.ofNullable(touched.modes.get(member.poolId()))
                         .map(subject -> new ValidationError(

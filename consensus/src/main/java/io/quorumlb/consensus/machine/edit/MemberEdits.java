@@ -3,6 +3,7 @@ package io.quorumlb.consensus.machine.edit;
 import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.machine.command.Outcome.Rejected;
@@ -41,16 +42,16 @@ public final class MemberEdits {
     static Outcome create(ConfigTransaction transaction, Command.CreateMember create) {
         Optional<Pool> pool = transaction.pool(create.pool());
         if (pool.isEmpty()) {
-            return Rejections.notFound("member.pool", "pool '%s'".formatted(create.pool()));
+            return Rejections.notFound("member.pool", ObjectRef.pool(create.pool()));
         }
         Optional<Segment> segment = transaction.segment(create.segment());
         if (segment.isEmpty()) {
-            return Rejections.notFound("member.segment", "segment '%s'".formatted(create.segment()));
+            return Rejections.notFound("member.segment", ObjectRef.segment(create.segment()));
         }
         Member member = DiscoveryEdits.convert(transaction.before(), pool.get(), create.member());
         int poolId = pool.get().id();
         if (transaction.member(poolId, member.name()).isPresent()) {
-            return Rejections.exists("member.name", "member '%s' in pool '%s'".formatted(member.name(), create.pool()));
+            return Rejections.exists("member.name", ObjectRef.member(create.pool(), member.name()));
         }
         return transaction.nextId(ObjectKind.MEMBER).isEmpty()
                 ? Rejections.idsExhausted("member")
@@ -159,13 +160,12 @@ public final class MemberEdits {
             BiFunction<Pool, Member, Outcome> change) {
         Optional<Pool> pool = transaction.pool(poolName);
         if (pool.isEmpty()) {
-            return Rejections.notFound("member.pool", "pool '%s'".formatted(poolName));
+            return Rejections.notFound("member.pool", ObjectRef.pool(poolName));
         }
         return transaction
                 .member(pool.get().id(), memberName)
                 .map(member -> change.apply(pool.get(), member))
-                .orElseGet(() ->
-                        Rejections.notFound("member.name", "member '%s' in pool '%s'".formatted(memberName, poolName)));
+                .orElseGet(() -> Rejections.notFound("member.name", ObjectRef.member(poolName, memberName)));
     }
 
     /** Rejects members that define no valid table. The message names the member, the value and the limit. */
@@ -182,7 +182,7 @@ public final class MemberEdits {
     public static ApplyResult compact(ClusterState state, String poolName, int movedMax) {
         Optional<Pool> pool = state.model().pool(poolName);
         if (pool.isEmpty()) {
-            return ApplyResults.notFound(state, "pool.name", "pool '%s'".formatted(poolName));
+            return ApplyResults.notFound(state, "pool.name", ObjectRef.pool(poolName));
         }
         var compaction = Compaction.of(state, pool.get());
         if (compaction.movement().moved() > movedMax) {

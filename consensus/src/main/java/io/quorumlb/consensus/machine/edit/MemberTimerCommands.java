@@ -253,16 +253,15 @@ public final class MemberTimerCommands {
     private static Plan withMember(ClusterState state, Command.Timed command, Function<Member, Plan> change) {
         Optional<Pool> pool = state.model().pool(command.pool());
         if (pool.isEmpty()) {
-            return notFound("member.pool", "pool '%s'".formatted(command.pool()));
+            return notFound("member.pool", ObjectRef.pool(command.pool()));
         }
         return state.model()
                 .member(pool.get().id(), command.member())
                 .map(change)
-                .orElseGet(() -> notFound(
-                        "member.name", "member '%s' in pool '%s'".formatted(command.member(), command.pool())));
+                .orElseGet(() -> notFound("member.name", ObjectRef.member(command.pool(), command.member())));
     }
 
-    private static Plan notFound(String field, String object) {
+    private static Plan notFound(String field, ObjectRef object) {
         return new Invalid(Rejections.notFound(field, object));
     }
 }

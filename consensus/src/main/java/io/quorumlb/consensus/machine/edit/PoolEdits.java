@@ -2,6 +2,7 @@ package io.quorumlb.consensus.machine.edit;
 
 import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Rejected;
 import io.quorumlb.consensus.machine.command.Rejections;
@@ -46,7 +47,7 @@ public final class PoolEdits {
 
     static Outcome create(ConfigTransaction transaction, Pool pool) {
         if (transaction.pool(pool.name()).isPresent()) {
-            return Rejections.exists("pool.name", "pool '%s'".formatted(pool.name()));
+            return Rejections.exists("pool.name", ObjectRef.pool(pool.name()));
         }
         return transaction.nextId(ObjectKind.POOL).isEmpty()
                 ? Rejections.idsExhausted("pool")
@@ -163,7 +164,7 @@ public final class PoolEdits {
     }
 
     private static Outcome notFound(String name) {
-        return Rejections.notFound("pool.name", "pool '%s'".formatted(name));
+        return Rejections.notFound("pool.name", ObjectRef.pool(name));
     }
 
     /** Rejects the deletion of a pool that a listener, a linked pool or a member still uses. */

@@ -49,7 +49,7 @@ final class PrefixListEdits {
 
     Outcome create(PrefixList list) {
         if (find(list.name()).isPresent()) {
-            return Rejections.exists("prefix_list.name", describe(list.name()));
+            return Rejections.exists("prefix_list.name", ObjectRef.prefixList(list.name()));
         }
         OptionalInt id = transaction.takePrefixListId();
         if (id.isEmpty()) {
@@ -95,7 +95,9 @@ final class PrefixListEdits {
     }
 
     private Outcome edit(String name, Function<PrefixList, Outcome> change) {
-        return find(name).map(change).orElseGet(() -> Rejections.notFound("prefix_list.name", describe(name)));
+        return find(name)
+                .map(change)
+                .orElseGet(() -> Rejections.notFound("prefix_list.name", ObjectRef.prefixList(name)));
     }
 
     private Outcome put(PrefixList list) {
@@ -151,7 +153,8 @@ final class PrefixListEdits {
     }
 
     private Optional<Rejected> checkExists(String field, Optional<String> list) {
-        return list.filter(name -> find(name).isEmpty()).map(name -> Rejections.notFound(field, describe(name)));
+        return list.filter(name -> find(name).isEmpty())
+                .map(name -> Rejections.notFound(field, ObjectRef.prefixList(name)));
     }
 
     private static ObjectRef reference(String name) {

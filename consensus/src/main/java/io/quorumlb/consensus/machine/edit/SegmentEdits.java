@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.machine.edit;
 
+import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Rejected;
 import io.quorumlb.consensus.machine.command.Rejections;
@@ -26,7 +27,7 @@ final class SegmentEdits {
 
     static Outcome create(ConfigTransaction transaction, Segment segment) {
         if (transaction.segment(segment.name()).isPresent()) {
-            return Rejections.exists("segment.name", "segment '%s'".formatted(segment.name()));
+            return Rejections.exists("segment.name", ObjectRef.segment(segment.name()));
         }
         return transaction.nextId(ObjectKind.SEGMENT).isEmpty()
                 ? Rejections.idsExhausted("segment")
@@ -37,7 +38,7 @@ final class SegmentEdits {
     static Outcome setNetworks(ConfigTransaction transaction, Segment desired) {
         Optional<Segment> found = transaction.segment(desired.name());
         if (found.isEmpty()) {
-            return Rejections.notFound("segment.name", "segment '%s'".formatted(desired.name()));
+            return Rejections.notFound("segment.name", ObjectRef.segment(desired.name()));
         }
         Segment present = found.get();
         Segment next = desired.withId(present.id()).withMeta(present.meta());
@@ -73,7 +74,7 @@ final class SegmentEdits {
         Optional<Segment> segment = transaction.segment(name);
         segment.ifPresent(transaction::remove);
         return segment.map(it -> Edits.success(it.id()))
-                .orElseGet(() -> Rejections.notFound("segment.name", "segment '%s'".formatted(name)));
+                .orElseGet(() -> Rejections.notFound("segment.name", ObjectRef.segment(name)));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.machine.generation;
 
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.machine.state.ApplyResult;
@@ -31,7 +32,11 @@ public final class GenerationCommits {
     public static ApplyResult commit(ClusterState state, Command.CommitGeneration commit) {
         Optional<Pool> pool = state.model().pools().find(commit.poolId());
         if (pool.isEmpty()) {
-            return ApplyResults.notFound(state, "generation.pool", "pool with id %d".formatted(commit.poolId()));
+            return ApplyResults.rejected(
+                    state,
+                    Cause.NOT_FOUND,
+                    "generation.pool",
+                    "pool with id %d does not exist".formatted(commit.poolId()));
         }
         long current = state.generationNumber(commit.poolId());
         if (commit.number() != current + 1) {
@@ -213,7 +218,7 @@ public final class GenerationCommits {
     public static ApplyResult override(ClusterState state, String name, GuardOverride override) {
         Optional<Pool> pool = state.model().pool(name);
         if (pool.isEmpty()) {
-            return ApplyResults.notFound(state, "pool.name", "pool '%s'".formatted(name));
+            return ApplyResults.notFound(state, "pool.name", ObjectRef.pool(name));
         }
         long current = state.generationNumber(pool.get().id());
         if (override.baseGeneration() != current) {

@@ -1,7 +1,9 @@
 package io.quorumlb.consensus.machine.state;
 
+import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
+import io.quorumlb.consensus.machine.command.Rejections;
 import io.quorumlb.consensus.machine.state.ClusterState.LastIds;
 import io.quorumlb.consensus.model.Model;
 
@@ -24,7 +26,7 @@ public final class ApplyResults {
         return new ApplyResult(state, new Outcome.Rejected(cause, field, message));
     }
 
-    public static ApplyResult notFound(ClusterState state, String field, String object) {
-        return rejected(state, Cause.NOT_FOUND, field, object + " does not exist");
+    public static ApplyResult notFound(ClusterState state, String field, ObjectRef object) {
+        return new ApplyResult(state, Rejections.notFound(field, object));
     }
 }

@@ -109,7 +109,11 @@ public final class WebhookCommands {
         return state.webhooks()
                 .find(name)
                 .map(action)
-                .orElseGet(() -> ApplyResults.notFound(state, "name", "webhook '%s'".formatted(name)));
+                .orElseGet(() -> ApplyResults.rejected(
+                        state,
+                        Cause.NOT_FOUND,
+                        "name",
+                        "webhook '%s' does not exist: 'lbctl webhook list' shows the names".formatted(name)));
     }
 
     private static ApplyResult put(ClusterState state, WebhookQueue queue) {

@@ -101,7 +101,7 @@ public final class FakeLog {
 
     /** Does what an operator wants; it must not be refused. */
     public void operator(Command command) {
-        if (apply(command) instanceof Outcome.Rejected(var cause, var field, var message)) {
+        if (apply(command) instanceof Outcome.Rejected(var cause, var field, var message, var _)) {
             throw new AssertionError(cause + " " + field + ": " + message);
         }
     }

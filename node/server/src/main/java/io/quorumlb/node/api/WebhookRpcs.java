@@ -72,7 +72,9 @@ record WebhookRpcs(RpcRegistry rpcs, StateWatch watch) {
         Collection<WebhookQueue> queues = name.isEmpty()
                 ? webhooks.queues().values()
                 : List.of(webhooks.find(validName(name))
-                        .orElseThrow(() -> ApiErrors.notFound("name", "webhook '%s' does not exist".formatted(name))));
+                        .orElseThrow(() -> ApiErrors.notFound(
+                                "name",
+                                "webhook '%s' does not exist: 'lbctl webhook list' shows the names".formatted(name))));
         return ListWebhooksResponse.newBuilder()
                 .addAllWebhooks(queues.stream().map(WebhookRpcs::status).toList())
                 .build();

@@ -12,6 +12,7 @@ import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.wire.TunnelCodec;
 import io.quorumlb.consensus.wire.WireEnum;
 import io.quorumlb.consensus.wire.WireEnums;
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.query.NodeTrace;
@@ -55,8 +56,10 @@ public final class TraceCodec {
 
     private static int port(String field, int value, int protocol) {
         if (!Tuple.hasPorts(protocol) && value != 0) {
-            throw new IllegalArgumentException("%s must be 0, got %s: protocol %d has no ports"
-                    .formatted(field, Integer.toUnsignedString(value), protocol));
+            throw new InvalidFieldException(
+                    field,
+                    "%s must be 0, got %s: protocol %d has no ports"
+                            .formatted(field, Integer.toUnsignedString(value), protocol));
         }
         return WireField.number(field, value, 0, PORT_MAX);
     }

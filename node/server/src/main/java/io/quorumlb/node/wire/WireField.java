@@ -1,6 +1,7 @@
 package io.quorumlb.node.wire;
 
 import io.quorumlb.maglev.Digest;
+import io.quorumlb.net.InvalidFieldException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -19,7 +20,7 @@ final class WireField {
         try {
             return parser.apply(text);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("%s: %s".formatted(field, e.getMessage()), e);
+            throw new InvalidFieldException(field, "%s: %s".formatted(field, e.getMessage()), e);
         }
     }
 
@@ -27,7 +28,7 @@ final class WireField {
     static int number(String field, int value, int min, int max) {
         long unsigned = Integer.toUnsignedLong(value);
         if (unsigned < min || unsigned > max) {
-            throw new IllegalArgumentException("%s %d is outside %d..%d".formatted(field, unsigned, min, max));
+            throw new InvalidFieldException(field, "%s %d is outside %d..%d".formatted(field, unsigned, min, max));
         }
         return value;
     }
@@ -35,8 +36,8 @@ final class WireField {
     /** Returns an unsigned field, checking that it is in 0..9223372036854775807. */
     static long number(String field, long value) {
         if (value < 0) {
-            throw new IllegalArgumentException(
-                    "%s %s is outside 0..%d".formatted(field, Long.toUnsignedString(value), Long.MAX_VALUE));
+            throw new InvalidFieldException(
+                    field, "%s %s is outside 0..%d".formatted(field, Long.toUnsignedString(value), Long.MAX_VALUE));
         }
         return value;
     }
@@ -66,7 +67,7 @@ final class WireField {
         TreeSet<K> seen = new TreeSet<>();
         for (T item : items) {
             if (!seen.add(key.apply(item))) {
-                throw new IllegalArgumentException("%s %s is given twice".formatted(field, key.apply(item)));
+                throw new InvalidFieldException(field, "%s %s is given twice".formatted(field, key.apply(item)));
             }
         }
         return List.copyOf(items);
@@ -83,7 +84,7 @@ final class WireField {
     /** Checks that a message field is set. */
     static void require(String field, boolean present) {
         if (!present) {
-            throw new IllegalArgumentException("%s is not set".formatted(field));
+            throw new InvalidFieldException(field, "%s is not set".formatted(field));
         }
     }
 }

@@ -1,10 +1,16 @@
 package io.quorumlb.node.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import io.quorumlb.consensus.machine.command.ObjectRef;
+import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.command.RejectionDetail;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.error.ErrorHints;
 import io.quorumlb.proto.v1.DeletePoolRequest;
 import io.quorumlb.proto.v1.DrainMemberRequest;
@@ -12,6 +18,8 @@ import io.quorumlb.proto.v1.ExplainMemberRequest;
 import io.quorumlb.proto.v1.GetPoolSlotsRequest;
 import io.quorumlb.proto.v1.ListSegmentsRequest;
 import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -71,13 +79,62 @@ class ErrorHintsTest {
 
     @Test
     void concurrentlyCreatedObjectGetsARetryHint() {
-        var refusal =
-                Status.NOT_FOUND.withDescription("pool 'web' does not exist").asRuntimeException();
+        var refusal = ApiErrors.notFound("name", ObjectRef.pool("web"));
         assertEquals(
                 "pool 'web' does not exist: it has been created since, retry",
                 ErrorHints.addTo(refusal, node.watch.current().cluster().model())
                         .getStatus()
                         .getDescription());
+    }
+
+    @Test
+    void hintFollowsTheDetailAndNotTheMessage() {
+        Model model = node.watch.current().cluster().model();
+        var reworded = ApiErrors.rejected(new Outcome.Rejected(Outcome.Cause.NOT_FOUND, "name", "no such pool")
+                .withDetail(new RejectionDetail.Missing(ObjectRef.pool("wbe"))));
+        StatusRuntimeException hinted = ErrorHints.addTo(reworded, model);
+        assertEquals("no such pool: did you mean 'web'?", hinted.getStatus().getDescription());
+        assertSame(hinted, ErrorHints.addTo(hinted, model));
+        var withoutDetail = ApiErrors.notFound("name", "pool 'wbe' does not exist");
+        assertSame(withoutDetail, ErrorHints.addTo(withoutDetail, model));
+    }
+
+    @Test
+    void metadataNamesTheObject() {
+        assertEquals(
+                Map.of("field", "member.name", "kind", "member", "name", "web/b1", "hinted", "true"),
+                metadata(() -> node.api()
+                        .drainMember(DrainMemberRequest.newBuilder()
+                                .setPool("web")
+                                .setMember("b1")
+                                .build())));
+        assertEquals(
+                Map.of(
+                        "field",
+                        "member.address",
+                        "kind",
+                        "member",
+                        "name",
+                        "web/be1",
+                        "value",
+                        "10.20.0.2:8080",
+                        "hinted",
+                        "true"),
+                metadata(() -> node.api().createMember(SampleRequests.member("be2", "10.20.0.2:8080"))));
+    }
+
+    @Test
+    void overlongNameIsTruncatedInTheMetadata() {
+        var request =
+                GetPoolSlotsRequest.newBuilder().setPool("x".repeat(20_000)).build();
+        assertEquals(
+                "x".repeat(160),
+                metadata(() -> node.api().getPoolSlots(request)).get("name"));
+    }
+
+    private static Map<String, String> metadata(Executable call) {
+        var status = StatusProto.fromThrowable(assertThrows(StatusRuntimeException.class, call));
+        return ApiErrors.info(Objects.requireNonNull(status)).getMetadataMap();
     }
 
     @Test

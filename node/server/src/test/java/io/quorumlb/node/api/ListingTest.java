@@ -186,7 +186,7 @@ class ListingTest {
         assertEquals(List.of("be07"), names(be07));
         refused(
                 Code.NOT_FOUND,
-                "member 'be99' of pool 'web' does not exist",
+                "member 'be99' in pool 'web' does not exist",
                 () -> page(ListMembersRequest.newBuilder().setPool("web").setName("be99")));
         refused(
                 Code.INVALID_ARGUMENT,

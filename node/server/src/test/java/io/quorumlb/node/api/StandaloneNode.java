@@ -237,7 +237,7 @@ final class StandaloneNode implements AutoCloseable {
                 inbox.deliver(new NodeEvent.ProbeFinished(
                         target.memberId(),
                         target.number(),
-                        new ProbeResult(answers, answers ? "200 in 1 ms" : "silent")));
+                        answers ? new ProbeResult(true, "200").withLatency(1) : new ProbeResult(false, "silent")));
             }
             case NodeEffect.Propose(var command) -> {
                 ProposeOutcome outcome = commit(command);

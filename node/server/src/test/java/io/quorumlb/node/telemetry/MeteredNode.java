@@ -71,7 +71,7 @@ final class MeteredNode implements AutoCloseable {
                             3,
                             4,
                             3,
-                            List.of("be4: 503 in 12 ms, seen by 3 of 3 nodes"),
+                            List.of("be4: 503, seen by 3 of 3 nodes"),
                             1_700_000_000_000L,
                             Optional.of(new VipHealth(
                                     Ipv4Address.parse("10.99.0.10"),

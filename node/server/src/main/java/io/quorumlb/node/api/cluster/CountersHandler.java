@@ -1,5 +1,6 @@
 package io.quorumlb.node.api.cluster;
 
+import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.pool.Listings;
@@ -54,7 +55,7 @@ public final class CountersHandler {
 
     private static void requireListener(NodeState state, String listener) {
         if (state.cluster().model().listener(listener).isEmpty()) {
-            throw ApiErrors.notFound("listener", "listener '%s' does not exist".formatted(listener));
+            throw ApiErrors.notFound("listener", ObjectRef.listener(listener));
         }
     }
 }

@@ -2,12 +2,10 @@ package io.quorumlb.node.api.config;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.rpc.BadRequest;
 import com.google.rpc.BadRequest.FieldViolation;
 import com.google.rpc.Code;
-import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
@@ -121,7 +119,7 @@ final class ApplyErrors {
                         .contains(status.getCode())) {
             return false;
         }
-        String field = field(status);
+        String field = ApiErrors.info(status).getMetadataOrDefault("field", "");
         for (Map.Entry<FieldDescriptor, Object> list : remaining.getAllFields().entrySet()) {
             if (list.getValue() instanceof List<?> objects) {
                 for (int index = 0; index < objects.size(); index++) {
@@ -139,19 +137,6 @@ final class ApplyErrors {
             }
         }
         return false;
-    }
-
-    private static String field(Status status) {
-        try {
-            for (Any detail : status.getDetailsList()) {
-                if (detail.is(ErrorInfo.class)) {
-                    return detail.unpack(ErrorInfo.class).getMetadataOrDefault("field", "");
-                }
-            }
-            return "";
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("this node wrote unreadable error details", e);
-        }
     }
 
     private static String path(FieldDescriptor list, Message object) {

@@ -2,6 +2,7 @@ package io.quorumlb.node.api.config;
 
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;
@@ -29,10 +30,11 @@ final class DeleteCascadeHandler {
         String name = Commands.requireName("name", request.getName());
         Model model = context.model();
         List<Command.Edit> edits = switch (request.getKind()) {
-            case OBJECT_KIND_SEGMENT -> segment(model, model.segment(name).orElseThrow(() -> missing("segment", name)));
-            case OBJECT_KIND_POOL -> pool(model, model.pool(name).orElseThrow(() -> missing("pool", name)));
+            case OBJECT_KIND_SEGMENT ->
+                segment(model, model.segment(name).orElseThrow(() -> missing(ObjectRef.segment(name))));
+            case OBJECT_KIND_POOL -> pool(model, model.pool(name).orElseThrow(() -> missing(ObjectRef.pool(name))));
             case OBJECT_KIND_LOAD_BALANCER ->
-                loadBalancer(model, model.loadBalancer(name).orElseThrow(() -> missing("load balancer", name)));
+                loadBalancer(model, model.loadBalancer(name).orElseThrow(() -> missing(ObjectRef.loadBalancer(name))));
             default ->
                 throw ApiErrors.invalid(
                         "kind", "kind must be OBJECT_KIND_SEGMENT, OBJECT_KIND_POOL or OBJECT_KIND_LOAD_BALANCER");
@@ -45,8 +47,8 @@ final class DeleteCascadeHandler {
                 .addAllWarnings(change.warnings()));
     }
 
-    private static StatusRuntimeException missing(String kind, String name) {
-        return ApiErrors.notFound("name", "%s '%s' does not exist".formatted(kind, name));
+    private static StatusRuntimeException missing(ObjectRef object) {
+        return ApiErrors.notFound("name", object);
     }
 
     private static List<Command.Edit> segment(Model model, Segment segment) {

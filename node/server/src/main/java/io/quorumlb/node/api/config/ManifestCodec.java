@@ -183,7 +183,7 @@ public final class ManifestCodec {
             return conversion.get();
         } catch (IllegalArgumentException e) {
             String message = String.valueOf(e.getMessage());
-            String field = Commands.fieldOf("", message);
+            String field = Commands.fieldOf("", e);
             throw ApiErrors.invalid(
                     path + field.substring(Math.max(0, field.indexOf('.'))), "%s: %s".formatted(path, message));
         }

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -81,9 +82,7 @@ final class UpdateHandler {
         Model model = state.cluster().model();
         Pool pool = Listings.pool(state, "member.pool", Commands.requireName("member.pool", values.getPool()));
         Member member = model.member(pool.id(), Commands.requireName("member.name", values.getName()))
-                .orElseThrow(() -> ApiErrors.notFound(
-                        "member.name",
-                        "member '%s' in pool '%s' does not exist".formatted(values.getName(), pool.name())));
+                .orElseThrow(() -> ApiErrors.notFound("member.name", ObjectRef.member(pool.name(), values.getName())));
         var merged = ModelCodec.toWire(member, model).toBuilder();
         mask.mergeInto(merged);
         Patch<Member> patch = Commands.validated("member", () -> MemberCodec.patch(merged, mask.wholeFields()));

@@ -1,6 +1,7 @@
 package io.quorumlb.node.api.error;
 
 import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.BadRequest;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
@@ -8,9 +9,12 @@ import com.google.rpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
+import io.quorumlb.consensus.machine.command.Rejections;
 import io.quorumlb.consensus.model.RequestId;
+import io.quorumlb.consensus.wire.RejectionDetailCodec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.SortedMap;
@@ -18,6 +22,9 @@ import java.util.TreeMap;
 
 /** Builds API errors: a gRPC status, a readable message and google.rpc details. */
 public final class ApiErrors {
+    /** The metadata key of an error to whose message {@link ErrorHints} has added. */
+    static final String HINTED = "hinted";
+
     private static final String DOMAIN = "quorumlb";
 
     private ApiErrors() {}
@@ -51,14 +58,19 @@ public final class ApiErrors {
                 metadata);
     }
 
-    /** Returns the error for a request that names an object that does not exist. */
+    /** Returns the error for a request that names a configuration object that does not exist. */
+    public static StatusRuntimeException notFound(String field, ObjectRef object) {
+        return rejected(Rejections.notFound(field, object));
+    }
+
+    /** Returns the error for a request that names something else that does not exist. */
     public static StatusRuntimeException notFound(String field, String message) {
         return rejected(new Outcome.Rejected(Cause.NOT_FOUND, field, message));
     }
 
     /** Returns the error for a rejection by the state machine. */
     public static StatusRuntimeException rejected(Outcome.Rejected rejection) {
-        return rejected(rejection, new TreeMap<>());
+        return rejected(rejection, RejectionDetailCodec.toWire(rejection));
     }
 
     private static StatusRuntimeException rejected(Outcome.Rejected rejection, SortedMap<String, String> metadata) {
@@ -75,7 +87,7 @@ public final class ApiErrors {
                 .setReason(rejection.cause().name())
                 .setDomain(DOMAIN)
                 .putMetadata("field", rejection.field())
-                .putAllMetadata(metadata)
+                .putAllMetadata(ShortMessage.ofValues(metadata))
                 .build();
         String message = ShortMessage.of(rejection.message());
         Status.Builder status = status(code, message, info);
@@ -232,13 +244,33 @@ public final class ApiErrors {
         return of(Code.INTERNAL, "DEFECT", "internal error: see this node's log for details");
     }
 
-    /** Returns the same error with a different message. */
-    static StatusRuntimeException withMessage(StatusRuntimeException error, String message) {
-        Status status = StatusProto.fromThrowable(error);
-        return status == null
-                ? error
-                : StatusProto.toStatusRuntimeException(
-                        status.toBuilder().setMessage(ShortMessage.of(message)).build());
+    /** Returns an error's ErrorInfo; the default instance if it has none. */
+    public static ErrorInfo info(Status status) {
+        try {
+            for (Any detail : status.getDetailsList()) {
+                if (detail.is(ErrorInfo.class)) {
+                    return detail.unpack(ErrorInfo.class);
+                }
+            }
+            return ErrorInfo.getDefaultInstance();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("this node wrote unreadable error details", e);
+        }
+    }
+
+    /** Returns the same error with a message that includes a hint. The metadata records that it has one. */
+    static StatusRuntimeException withHint(Status status, String message) {
+        Status.Builder hinted = status.toBuilder().setMessage(ShortMessage.of(message));
+        for (int index = 0; index < status.getDetailsCount(); index++) {
+            if (status.getDetails(index).is(ErrorInfo.class)) {
+                hinted.setDetails(
+                        index,
+                        Any.pack(info(status).toBuilder()
+                                .putMetadata(HINTED, "true")
+                                .build()));
+            }
+        }
+        return StatusProto.toStatusRuntimeException(hinted.build());
     }
 
     private static StatusRuntimeException of(Code code, String reason, String message) {
@@ -261,6 +293,7 @@ public final class ApiErrors {
     private static final class ShortMessage {
         private static final int BYTES_MAX = 1_024;
         private static final int HEAD = 700;
+        private static final int VALUE_MAX = 160;
         private static final String GAP = " ... ";
 
         private ShortMessage() {}
@@ -283,6 +316,15 @@ public final class ApiErrors {
                 }
                 tail = message.offsetByCodePoints(tail, -1);
             }
+        }
+
+        /** Truncates each value to 160 code points. Only a name that no object can have is longer. */
+        static SortedMap<String, String> ofValues(SortedMap<String, String> metadata) {
+            SortedMap<String, String> shortened = new TreeMap<>(metadata);
+            shortened.replaceAll((_, value) -> value.codePointCount(0, value.length()) <= VALUE_MAX
+                    ? value
+                    : value.substring(0, value.offsetByCodePoints(0, VALUE_MAX)));
+            return shortened;
         }
 
         private static int bytes(String text) {

@@ -1,25 +1,28 @@
 package io.quorumlb.node.api.error;
 
-import io.grpc.Status;
+import com.google.rpc.ErrorInfo;
+import com.google.rpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import io.quorumlb.consensus.machine.command.ObjectRef;
+import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.command.RejectionDetail;
+import io.quorumlb.consensus.machine.command.Rejections;
 import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.consensus.wire.RejectionDetailCodec;
 import io.quorumlb.text.Suggestions;
 import java.util.Collection;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Adds hints to errors: the name that was probably meant, or the object that already uses a value. The state machine's
  * rejection texts must be identical on all nodes and versions, so the responding node adds the hints.
  */
 public final class ErrorHints {
-    private static final Pattern MISSING = Pattern.compile(
-            "(segment|pool|member|listener|load balancer|prefix list) '([^']*)'(?: (?:in|of) pool '([^']*)')?"
-                    + " does not exist$");
-    private static final Pattern TAKEN = Pattern.compile("(\\S.*) as (?:that of )?(.+) exists already$");
-
     /** Maximum number of names listed in a hint. */
     private static final int NAMES_MAX = 10;
 
@@ -29,38 +32,55 @@ public final class ErrorHints {
 
     /** Returns the error with a hint appended, if one applies. */
     public static StatusRuntimeException addTo(StatusRuntimeException error, Model model) {
-        String message = String.valueOf(error.getStatus().getDescription());
-        Status.Code code = error.getStatus().getCode();
-        if (code == Status.Code.NOT_FOUND) {
-            Matcher missing = MISSING.matcher(message);
-            return missing.find()
-                    ? ApiErrors.withMessage(error, message + hint(missing.group(2), names(missing, model)))
-                    : error;
-        }
-        Matcher taken = TAKEN.matcher(message);
-        if (code != Status.Code.ALREADY_EXISTS || !taken.find()) {
+        Status status = StatusProto.fromThrowable(error);
+        if (status == null) {
             return error;
         }
-        String alternative = taken.group(2).startsWith("member ")
-                ? ": a second pool can have this address and port only with forwarding source_nat or direct"
-                : "";
-        return ApiErrors.withMessage(error, taken.replaceFirst("$1 is taken by $2") + alternative);
+        return detail(status)
+                .flatMap(detail -> withHint(status.getMessage(), detail, model))
+                .map(message -> ApiErrors.withHint(status, message))
+                .orElse(error);
     }
 
-    private static List<String> names(Matcher missing, Model model) {
-        String pool = missing.group(3);
-        return switch (missing.group(1)) {
-            case "segment" -> names(model.segments().values());
-            case "pool" -> names(model.pools().values());
-            case "listener" -> names(model.listeners().values());
-            case "load balancer" -> names(model.loadBalancers().values());
-            case "prefix list" -> names(model.prefixLists().values());
-            default ->
-                pool == null
-                        ? List.of()
-                        : model.pool(pool)
-                                .map(found -> names(model.presentMembersOf(found.id())))
-                                .orElse(List.of());
+    /** Returns the detail of a rejection that has no hint yet. */
+    private static Optional<RejectionDetail> detail(Status status) {
+        ErrorInfo info = ApiErrors.info(status);
+        return Stream.of(Outcome.Cause.values())
+                .filter(cause -> cause.name().equals(info.getReason()) && !info.containsMetadata(ApiErrors.HINTED))
+                .findFirst()
+                .flatMap(cause -> RejectionDetailCodec.fromWire(cause, info.getMetadataMap()));
+    }
+
+    private static Optional<String> withHint(String message, RejectionDetail detail, Model model) {
+        return switch (detail) {
+            case RejectionDetail.Missing(ObjectRef object) ->
+                Optional.of(message + hint(object.simpleName(), names(object, model)));
+            case RejectionDetail.Taken taken ->
+                Optional.of(message.replace(Rejections.describe(taken), explain(taken)));
+            case RejectionDetail.Duplicate _, RejectionDetail.Linked _ -> Optional.empty();
+        };
+    }
+
+    private static String explain(RejectionDetail.Taken taken) {
+        ObjectRef holder = taken.holder();
+        String alternative = holder.kind() == ObjectKind.MEMBER
+                ? ": a second pool can have this address and port only with forwarding source_nat or direct"
+                : "";
+        return "%s is taken by %s '%s'%s"
+                .formatted(taken.value(), holder.kind().displayName(), holder.simpleName(), alternative);
+    }
+
+    private static List<String> names(ObjectRef missing, Model model) {
+        return switch (missing.kind()) {
+            case SEGMENT -> names(model.segments().values());
+            case POOL -> names(model.pools().values());
+            case LISTENER -> names(model.listeners().values());
+            case LOAD_BALANCER -> names(model.loadBalancers().values());
+            case PREFIX_LIST -> names(model.prefixLists().values());
+            case MEMBER ->
+                model.pool(missing.pool())
+                        .map(pool -> names(model.presentMembersOf(pool.id())))
+                        .orElse(List.of());
         };
     }
 

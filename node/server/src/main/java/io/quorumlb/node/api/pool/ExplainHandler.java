@@ -1,5 +1,6 @@
 package io.quorumlb.node.api.pool;
 
+import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
@@ -84,8 +85,7 @@ public final class ExplainHandler {
         Member member = state.cluster().model().presentMembersOf(pool.id()).stream()
                 .filter(candidate -> candidate.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> ApiErrors.notFound(
-                        "member", "member '%s' in pool '%s' does not exist".formatted(name, pool.name())));
+                .orElseThrow(() -> ApiErrors.notFound("member", ObjectRef.member(pool.name(), name)));
         return new ExplainHandler(state, pool, member, now).explain(links);
     }
 

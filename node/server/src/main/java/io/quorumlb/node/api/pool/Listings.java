@@ -1,5 +1,6 @@
 package io.quorumlb.node.api.pool;
 
+import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.edit.Compaction;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.GatewayId;
@@ -202,8 +203,7 @@ public final class Listings {
      */
     public static Pool pool(NodeState state, String field, String name) {
         Model model = state.cluster().model();
-        return model.pool(name)
-                .orElseThrow(() -> ApiErrors.notFound(field, "pool '%s' does not exist".formatted(name)));
+        return model.pool(name).orElseThrow(() -> ApiErrors.notFound(field, ObjectRef.pool(name)));
     }
 
     private static void fill(GetPoolSlotsResponse.Builder response, PoolGeneration generation, NodeState state) {

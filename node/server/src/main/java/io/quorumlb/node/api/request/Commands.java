@@ -15,6 +15,7 @@ import io.quorumlb.consensus.wire.MonitorCodec;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.node.access.CallContext;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.core.query.VipCheck;
@@ -288,15 +289,14 @@ public final class Commands {
             return conversion.get();
         } catch (IllegalArgumentException e) {
             String message = String.valueOf(e.getMessage());
-            throw ApiErrors.invalid(fieldOf(field, message), message);
+            throw ApiErrors.invalid(fieldOf(field, e), message);
         }
     }
 
-    /**
-     * Returns the field path that starts a codec's error message, or {@code field} for a model error, which has none.
-     */
-    public static String fieldOf(String field, String message) {
-        String first = message.split("[ :]", 2)[0];
-        return first.matches("[a-z_]+(\\.[a-z_]+)+") ? first : field;
+    /** Returns the field path that an error names, or {@code field} if it names none or only a simple name. */
+    public static String fieldOf(String field, IllegalArgumentException error) {
+        return error instanceof InvalidFieldException invalid && invalid.field().contains(".")
+                ? invalid.field()
+                : field;
     }
 }

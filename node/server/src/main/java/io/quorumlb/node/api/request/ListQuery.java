@@ -1,6 +1,7 @@
 package io.quorumlb.node.api.request;
 
 import com.google.protobuf.Message;
+import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.ObjectKind;
@@ -134,11 +135,8 @@ public record ListQuery(ObjectKind kind, String scope, LabelSelector selector, S
     public <T extends ConfigObject> Page<T> page(List<T> objects, Predicate<T> filter) {
         if (!name.isEmpty()
                 && objects.stream().noneMatch(object -> object.name().equals(name))) {
-            String noun = kind.plural().substring(0, kind.plural().length() - 1).replace('_', ' ');
             throw ApiErrors.notFound(
-                    "name",
-                    "%s '%s'%s does not exist"
-                            .formatted(noun, name, scope.isEmpty() ? "" : " of pool '%s'".formatted(scope)));
+                    "name", scope.isEmpty() ? new ObjectRef(kind, name) : ObjectRef.member(scope, name));
         }
         Stream<T> matching = objects.stream()
                 .filter(object -> object.id() > after)

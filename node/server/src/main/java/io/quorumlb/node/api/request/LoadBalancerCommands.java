@@ -1,6 +1,7 @@
 package io.quorumlb.node.api.request;
 
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.wire.LoadBalancerCodec;
@@ -80,7 +81,7 @@ public final class LoadBalancerCommands {
         }
         SortedSet<IpAddress> vips = vipsByName.get(name);
         if (vips == null) {
-            throw ApiErrors.notFound(field + ".load_balancer", "load balancer '%s' does not exist".formatted(name));
+            throw ApiErrors.notFound(field + ".load_balancer", ObjectRef.loadBalancer(name));
         }
         if (vips.size() > 1) {
             throw ApiErrors.invalid(

@@ -35,16 +35,14 @@ public record FlowDumpState(
         MonotonicTime requested,
         Duration took)
         implements FlowDumpStateBuilder.With {
-    private static final String NOT_YET = "not read yet";
-
     /** Returns the state of a node that has just started and has not read the switch. */
     static FlowDumpState untried(MonotonicTime now) {
-        return new FlowDumpState(Optional.empty(), now, NOT_YET, IdMap.empty(), 0, 0, 0, now, Duration.ZERO);
+        return new FlowDumpState(Optional.empty(), now, "not read yet", IdMap.empty(), 0, 0, 0, now, Duration.ZERO);
     }
 
     /** Returns true if no flow dump has succeeded or failed yet. */
     public boolean isUntried() {
-        return failure.equals(NOT_YET);
+        return snapshot.isEmpty() && version == 0;
     }
 
     private static long failClosed(SwitchSnapshot snapshot) {
