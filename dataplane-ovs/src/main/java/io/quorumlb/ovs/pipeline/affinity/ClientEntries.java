@@ -37,7 +37,7 @@ public final class ClientEntries {
     public static final long POOL_MASK = ~0xffL;
 
     /** The number of clients in a shard. */
-    public static final int SHARD_LIMIT = 1024;
+    static final int SHARD_LIMIT = 1024;
 
     /** The pool ID during a lookup. */
     static final Field POOL = Action.Conntrack.ZONE_REGISTER;

@@ -51,6 +51,7 @@ public final class VipProbeFlows {
 
     private VipProbeFlows() {}
 
+    /** Adds table 70 and the flows that carry the probes and their replies. */
     public static void add(SwitchIntent intent, VipProbes probes, FlowList flows) {
         addReplyTable(flows);
         SwitchPort host = probes.port();
@@ -87,6 +88,7 @@ public final class VipProbeFlows {
                         required(host, port, path, standIn).stream().allMatch(flow -> holds(snapshot, flow)));
     }
 
+    /** Returns true if the switch has exactly this flow. */
     public static boolean holds(SwitchSnapshot snapshot, Flow flow) {
         InstalledFlow installed = snapshot.own().get(flow.key());
         return installed != null && installed.flow().equals(flow);

@@ -43,6 +43,7 @@ public final class IngressFlows {
         this.flows = flows;
     }
 
+    /** Adds the ingress tables, and the flows for the ports, VIPs and gateway addresses. */
     public static void add(SwitchIntent intent, FlowList flows) {
         flows.addTables(Feature.INGRESS);
         var ingress = new IngressFlows(intent.datapath(), flows);
@@ -130,6 +131,7 @@ public final class IngressFlows {
                 && flow.key().match().terms().contains(Headers.term(Headers.destination(vip.family()), vip));
     }
 
+    /** Returns the match for ICMP that arrives on a port, addressed to the port's MAC address. */
     public static Match icmpToNode(Port port, IpFamily family) {
         return Headers.icmp(family)
                 .with(Field.IN_PORT, port.number())

@@ -28,6 +28,7 @@ public final class NeighbourAnnouncementFlows {
 
     private NeighbourAnnouncementFlows() {}
 
+    /** Adds the flows to table 0. */
     public static void add(SwitchIntent intent, FlowList flows) {
         add(intent.uplink(), intent.routers(), flows);
         SortedMap<String, SortedSet<IpAddress>> members = new TreeMap<>();

@@ -246,6 +246,7 @@ public final class ResponderFlows {
                 .toList();
     }
 
+    /** Returns the actions that send an ICMP error to the controller, through its meter. */
     public static List<Action> errorToController() {
         return List.of(new Action.ToMeter(ERROR_METER.id()), new Action.Controller(ERROR_BYTES));
     }

@@ -19,6 +19,7 @@ public final class VlanFlows {
 
     private VlanFlows() {}
 
+    /** Adds the flows for every link, if the intent is aware of VLANs. */
     public static void add(SwitchIntent intent, FlowList flows) {
         if (!intent.links().vlanAware()) {
             return;

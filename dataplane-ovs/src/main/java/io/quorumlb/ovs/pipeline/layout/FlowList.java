@@ -35,6 +35,7 @@ public final class FlowList {
         add(new Flow(priority.key(match), cookie, List.of(instructions)));
     }
 
+    /** Adds a flow whose key comes from {@link Priority#key}, with the same rule for duplicates. */
     public void add(Flow flow) {
         Flow other = byKey.putIfAbsent(flow.key(), flow);
         if (other == null) {
@@ -59,6 +60,7 @@ public final class FlowList {
         slots.put(pool, ofPool);
     }
 
+    /** Sets the flows of all prefix lists. */
     public void setPrefixes(PrefixFlows all) {
         prefixes = all;
     }
@@ -68,6 +70,7 @@ public final class FlowList {
         return usedTables.get(table.id());
     }
 
+    /** Returns all flows, including those of slots and prefixes. */
     public List<Flow> flows() {
         List<Flow> all = new ArrayList<>(flows);
         prefixes.flows().forEach(all::add);
@@ -79,6 +82,7 @@ public final class FlowList {
         return Collections.unmodifiableList(all);
     }
 
+    /** Returns all flows in compact form. */
     public FlowSet toSet() {
         return FlowSet.of(flows, slots).with(prefixes);
     }

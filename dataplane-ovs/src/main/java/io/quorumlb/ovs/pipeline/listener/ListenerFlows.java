@@ -52,6 +52,7 @@ import java.util.function.BiConsumer;
 public final class ListenerFlows {
     private ListenerFlows() {}
 
+    /** Adds table 8 with all listeners. */
     public static void add(SwitchIntent intent, FlowList flows) {
         flows.addTables(Feature.LISTENER);
         SortedMap<Integer, Integer> depths = depths(intent.listeners());

@@ -20,6 +20,7 @@ public final class GenerationMarker {
 
     private GenerationMarker() {}
 
+    /** Returns the flow that records a pool's generation and digest. */
     public static Flow flow(ServedPool pool) {
         long digest = pool.digest().prefix();
         return new Flow(

@@ -81,7 +81,7 @@ public final class SlotMarkFlows {
      * @param priority a range of two
      * @param packets selects the listener's packets
      */
-    public static void forEachFlow(
+    static void forEachFlow(
             Priority priority,
             Match packets,
             ServedListener listener,

@@ -79,6 +79,7 @@ public final class ConnectionDecisionFlows {
         table.addPrevious(DecisionPriority.OTHER, Match.of());
     }
 
+    /** Returns the actions that write an established entry and copy it to the peers. */
     public static Action[] establish() {
         return new Action[] {FLAGS.on(ESTABLISHED | CARRIED).set(), write(ESTABLISH, CopyKind.OPEN)};
     }
@@ -114,6 +115,7 @@ public final class ConnectionDecisionFlows {
                         .toArray(Action[]::new));
     }
 
+    /** Adds a decision that runs the actions and continues with the comparison. */
     public void add(Priority priority, Match match, Action... actions) {
         Instruction next = goTo(PipelineTable.COMPARISON);
         flows.add(

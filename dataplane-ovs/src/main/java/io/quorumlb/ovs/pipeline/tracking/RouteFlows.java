@@ -109,6 +109,7 @@ public final class RouteFlows {
         keep.accept(packets, PREVIOUS);
     }
 
+    /** Adds a flow to table 79 that runs the actions and then looks the packet up in the connection table. */
     public static void track(FlowList flows, Priority priority, Match match, Action... first) {
         List<Action> actions = new ArrayList<>(List.of(first));
         actions.add(FLAGS.off(INTERCEPT).set());

@@ -183,6 +183,7 @@ public final class TunnelFlows {
                                 Cookie.of(Cookie.Kind.NO_TUNNEL, pool.id(), member.id())));
     }
 
+    /** Returns this node's end of a member's tunnel; empty if it has none. */
     public static Optional<Tunnels.Endpoint> endpoint(SwitchIntent intent, ServedMember member) {
         return intent.tunnels().map(tunnels -> tunnels.endpoints().get(member.id()));
     }
