@@ -17,7 +17,10 @@ import io.quorumlb.node.core.gossip.state.Heartbeat;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
 import io.quorumlb.node.core.gossip.state.UnknownBytes;
+import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.state.CertificateReport;
+import io.quorumlb.node.core.report.state.Condition;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.GatewayReport;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.NodeReport;
@@ -193,6 +196,12 @@ class DigestAgreementTest {
         log.elect(ClusterFixture.N2);
         run(Duration.ofSeconds(2));
         assertEquals(InstallState.DIVERGED, node.web().state());
+        assertEquals(
+                List.of(new Condition.Subject("n1", "pool/web")),
+                StateFindings.of(node.state(), node.state().steppedAt()).stream()
+                        .filter(finding -> finding.code() == FindingCode.TABLE_DIFFERS)
+                        .map(Condition::subject)
+                        .toList());
         assertEquals("", node.report().wantsOut(), "not before 3 s");
         run(Duration.ofSeconds(2));
         assertTrue(

@@ -13,6 +13,7 @@ import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.UnservedListeners;
 import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
@@ -233,6 +234,8 @@ class EmptyPoolPolicyTest {
         assertEquals(
                 InstallState.WAITING_NEIGHBOUR,
                 cluster.node(ClusterFixture.N2).web().state());
+        assertTrue(StateFindings.of(cluster.node(ClusterFixture.N2).state(), cluster.now()).stream()
+                .anyMatch(finding -> finding.code() == FindingCode.NEIGHBOUR_UNKNOWN));
         assertEquals(only(SlotSets.failOpen(ClusterFixture.WEB)), found());
         for (NodeDriver node : cluster.nodes()) {
             node.neighbours("p2", macs -> macs.put(Ipv4Address.parse("10.20.0.9"), ClusterFixture.mac(9)));

@@ -26,8 +26,10 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.forwarding.state.RouteExports;
 import io.quorumlb.node.core.query.RemainingNodes;
+import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.state.BgpSession;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -426,6 +428,8 @@ class TableCompletenessTest {
         bgpSession(true);
         sim.until(() -> announces(N3), Duration.ofSeconds(5));
         assertEquals(INCOMPLETE, status(N3));
+        assertTrue(StateFindings.of(n3().state(), sim.now()).stream()
+                .anyMatch(finding -> finding.code() == FindingCode.CONNECTION_TABLE_INCOMPLETE));
     }
 
     private void goOffline() {

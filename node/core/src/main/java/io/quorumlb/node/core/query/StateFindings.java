@@ -77,6 +77,7 @@ public final class StateFindings {
         new UnobservedMembers(state, now)
                 .describeAll()
                 .forEach(message -> findings.found.add(Condition.ofCluster(FindingCode.MEMBERS_UNOBSERVED, message)));
+        findings.found.addAll(ConvergenceFindings.of(state, now));
         findings.found.addAll(WeightFindings.of(state.cluster()));
         return List.copyOf(findings.found);
     }

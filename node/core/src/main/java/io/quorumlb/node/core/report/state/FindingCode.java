@@ -130,6 +130,11 @@ public enum FindingCode {
             "Restart the node's controller, which reloads the state from disk. If the finding returns"
                     + " after a minute, replace the node as after a disk loss ('lbctl node replace'). If it happens"
                     + " twice on one host, test the host's memory."),
+    TABLE_DIFFERS(
+            "table-differs",
+            Severity.ERROR,
+            "The node built another slot table for a pool than the committed one, and does not install it. The status shows `MISMATCH` or `DIVERGED`.",
+            "Compare the nodes' versions, and restart the node's controller. If the finding returns, save 'lbctl -o json cluster status' from all nodes and report a bug."),
     OFFLOAD_ON(
             "offload-on",
             Severity.ERROR,
@@ -328,6 +333,16 @@ public enum FindingCode {
             "A BGP session in BIRD's configuration is not Established.",
             "Run 'birdc show protocols all' on the node and check the router's side of the session. If"
                     + " the session is unused, remove it from BIRD's configuration."),
+    NEIGHBOUR_UNKNOWN(
+            "neighbour-unknown",
+            Severity.WARNING,
+            "The node lacks the MAC address of an eligible member, so it keeps the pool's previous table. The status shows `WAITING_NEIGHBOUR`.",
+            "Check that the member, or the router to it, answers ARP/ND on the node's link to the segment."),
+    CONNECTION_TABLE_INCOMPLETE(
+            "connection-table-incomplete",
+            Severity.WARNING,
+            "The node's [connection table](../operations/nodes.md#connection-table) lacks entries that other nodes have, or may lack some.",
+            "Wait while the node fetches a peer's table. If the finding stays, look for event=connection-table-transfer-failed in its log and check the peer port."),
     SWITCH_UNREAD(
             "switch-unread",
             Severity.WARNING,
