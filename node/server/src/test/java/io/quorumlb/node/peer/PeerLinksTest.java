@@ -12,7 +12,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.InsecureChannelCredentials;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.command.Rejections;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerRejectionReason;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
@@ -304,8 +306,7 @@ class PeerLinksTest {
             await("connected", () -> links.connected().contains(N2));
             for (ProposeOutcome outcome : List.of(
                     new ProposeOutcome.Committed(new Outcome.Done(3, 9)),
-                    new ProposeOutcome.Committed(
-                            new Outcome.Rejected(Outcome.Cause.NOT_FOUND, "pool", "pool 'web' does not exist")),
+                    new ProposeOutcome.Committed(Rejections.notFound("pool", ObjectRef.pool("web"))),
                     new ProposeOutcome.NotLeader(Optional.empty()),
                     new ProposeOutcome.Unknown("deposed"))) {
                 leader.log.answer(_ -> outcome);
