@@ -8,6 +8,14 @@ public final class FeatureLevel {
     /** Incremented with the first new log field or value of a release. */
     private static final int KNOWN = 3;
 
+    /** The level of the previous release, the oldest one that may run beside this version. */
+    public static final int PREVIOUS_RELEASE = 2;
+
+    /** The cause and the next step, for a cluster in which an older release runs beside this version. */
+    public static final String UNSUPPORTED_UPGRADE =
+            "rolling upgrades from releases before b1ed9f01 are unsupported and can break connections:"
+                    + " stop the controllers of the older nodes and upgrade them now, or install b1ed9f01 on every node first";
+
     private FeatureLevel() {}
 
     /** Returns the highest level that this version supports. */

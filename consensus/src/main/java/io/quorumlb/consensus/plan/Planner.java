@@ -26,9 +26,6 @@ import java.util.TreeSet;
 public final class Planner {
     private static final int ALL = 100;
 
-    /** The first feature level whose entries can describe a connection handover. */
-    private static final int HANDOVER_LEVEL = 1;
-
     private final ClusterState state;
     private final Pool pool;
     private final PoolView view;
@@ -59,7 +56,9 @@ public final class Planner {
         Plan plan = planner.plan();
         return plan instanceof Plan.Commit
                 ? plan
-                : planner.release(plan.holds()).orElse(plan);
+                : planner.endStoredHandover(plan.holds())
+                        .or(() -> planner.release(plan.holds()))
+                        .orElse(plan);
     }
 
     /** Plans one pool as if an operator had overridden every guard. */
@@ -123,6 +122,15 @@ public final class Planner {
         return commit(eligibility, next, definition(next), cause, Basis.CONFIGURED, eligibility.holds());
     }
 
+    /**
+     * Plans a generation with the same table, if the current one has a handover of feature level 1. No switch follows
+     * such a handover, and it keeps the pool out of the connection table.
+     */
+    private Optional<Plan> endStoredHandover(List<Hold> holds) {
+        return current.filter(last -> last.handoverFrom() > 0)
+                .map(last -> repeat(last, "the handover from before the upgrade ends", Retention.NONE, holds));
+    }
+
     /** Plans a generation with the same table, if members outside it must lose their connections. */
     private Optional<Plan> release(List<Hold> holds) {
         if (current.isEmpty() || tooSoon() || view.phase() == PoolView.Phase.SETTLING) {
@@ -133,10 +141,13 @@ public final class Planner {
         if (decision.reasons().isEmpty()) {
             return Optional.empty();
         }
-        var command = Command.CommitGeneration.repeating(last, state.revision(), NameLists.join(decision.reasons()))
-                .withRetention(decision.retention());
-        return Optional.of(new Plan.Commit(
-                command, new TableChange(current, last.definition()).movement(), new TreeSet<>(), holds));
+        return Optional.of(repeat(last, NameLists.join(decision.reasons()), decision.retention(), holds));
+    }
+
+    private Plan repeat(PoolGeneration last, String reason, Retention retention, List<Hold> holds) {
+        var command = Command.CommitGeneration.repeating(last, state.revision(), reason)
+                .withRetention(retention);
+        return new Plan.Commit(command, new TableChange(current, last.definition()).movement(), new TreeSet<>(), holds);
     }
 
     /** Holds back the configuration change, and applies health changes to the previous generation's members. */
@@ -331,18 +342,15 @@ public final class Planner {
     }
 
     /**
-     * Returns the generation at which the connection handover starts. A change that takes slots from live members
-     * starts one.
+     * Returns the generation at which the connection handover starts, or 0 for none. A change that takes slots from live
+     * members starts one.
      */
     private long handoverFrom(TableChange change, SortedSet<Integer> byHealth, Retention retention) {
         boolean comparable = current.filter(
                         before -> before.slots() == change.after().slots())
                 .isPresent();
-        if (!comparable || state.featureLevel() < HANDOVER_LEVEL) {
+        if (!comparable || !state.usesConnectionTable(pool.id())) {
             return 0;
-        }
-        if (current.get().handoverFrom() > 0) {
-            return current.get().handoverFrom();
         }
         SortedSet<Integer> failed = new TreeSet<>(byHealth);
         failed.removeAll(retention.kept());

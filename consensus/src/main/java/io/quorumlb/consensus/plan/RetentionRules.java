@@ -58,13 +58,11 @@ public final class RetentionRules {
 
     /**
      * Returns true if the pool's members keep their TCP connections when they fail their check. No reset ends a UDP flow,
-     * so a busy one would stay on a stopped server forever. The released flows cannot move only the UDP flows, so with
-     * them a pool that receives UDP keeps nothing.
+     * so a busy one would stay on a stopped server forever: a pool that receives only UDP keeps nothing.
      */
     public static boolean drainsOnFailure(ClusterState state, Pool pool) {
         return pool.onFailure() == OnFailure.DRAIN
-                && (!state.receives(pool.id(), Protocol.UDP)
-                        || (state.usesConnectionTable(pool.id()) && state.receives(pool.id(), Protocol.TCP)));
+                && (!state.receives(pool.id(), Protocol.UDP) || state.receives(pool.id(), Protocol.TCP));
     }
 
     /** Returns true if a member is out of traffic because of its health, and the switches keep its connections. */
@@ -122,7 +120,7 @@ public final class RetentionRules {
                 // Includes a drained member, which an operator may enable again while it fails its check.
                 kept.add(member.id());
             }
-            if (leaves && !drained && state.usesConnectionTable(pool.id())) {
+            if (leaves && !drained) {
                 failed.add(member.id());
             } else if (failsCheck(member.id())) {
                 releaseFlows(current, member.id(), member.name());
@@ -158,8 +156,7 @@ public final class RetentionRules {
 
     /** Releases the UDP flows and the client affinity of a member that keeps its TCP connections. */
     private void releaseFlows(PoolGeneration current, int member, String name) {
-        if (state.usesConnectionTable(pool.id())
-                && !current.retention().failed().contains(member)) {
+        if (!current.retention().failed().contains(member)) {
             boolean udp = state.receives(pool.id(), Protocol.UDP);
             if (udp || pool.affinityTimeout().isPresent()) {
                 failed.add(member);

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /**
  * The committed state of the replicated connection table.
  *
- * @param tag the cluster's random tag; 0 while the cluster uses the released flows
+ * @param tag the cluster's random tag; 0 until the leader has chosen one
  * @param revision counts the changes that handovers have absorbed
  * @param lastEpoch the epoch of the latest handover of any pool; 0 before the first
  * @param pools the running handovers, by pool ID
@@ -41,7 +41,7 @@ public record Handovers(
         SortedSet<Integer> cut,
         SortedSet<NodeId> failedNodes)
         implements HandoversBuilder.With {
-    /** The state of a cluster that uses the released flows. */
+    /** The state of a cluster without a tag. */
     public static final Handovers NONE = new Handovers(
             0, 0, 0, IdMap.empty(), IdMap.empty(), IdMap.empty(), new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
 

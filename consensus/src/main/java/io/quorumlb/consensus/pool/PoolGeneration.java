@@ -71,9 +71,7 @@ public record PoolGeneration(
         return member(id).filter(found -> found.effectiveWeight() > 0).isPresent();
     }
 
-    /**
-     * Returns true if a member keeps its connections. For deleted members, see {@link PreviousOwners#deleted}.
-     */
+    /** Returns true if a member keeps its connections. For deleted members, see {@link PoolHandover#deleted}. */
     public boolean keepsConnections(int id) {
         return isDraining(id) || serves(id);
     }

@@ -47,7 +47,7 @@ public record Retention(SortedSet<Integer> kept, SortedSet<Integer> released, So
      */
     public Retention next(Retention added, List<TableMember> members, PoolSettings settings, Set<Integer> deleted) {
         SortedSet<Integer> nextKept = new TreeSet<>();
-        // A deleted member may be outside the base already. PreviousOwners needs its release in one generation only.
+        // A deleted member may be outside the base already. The handover needs its release in one generation only.
         SortedSet<Integer> nextReleased = new TreeSet<>(added.released);
         SortedSet<Integer> nextFailed = new TreeSet<>(failed);
         nextFailed.retainAll(deleted);

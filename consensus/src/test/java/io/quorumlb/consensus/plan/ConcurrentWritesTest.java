@@ -187,7 +187,7 @@ class ConcurrentWritesTest {
     @Test
     void upgradeSurvivesOtherWritesButNotAnotherUpgrade() {
         web.apply(new Command.PreparePoolUpgrade("web", HashAlgoVersion.V2, 2048));
-        var planned = UpgradePlan.of(web.state, List.of(web.current()), HashAlgoVersion.V2, 2048)
+        var planned = UpgradePlan.of(web.state, web.current(), HashAlgoVersion.V2, 2048)
                 .command();
         web.apply(otherPool(web));
         assertInstanceOf(

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.StateMachine;
-import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
@@ -14,14 +13,8 @@ import io.quorumlb.consensus.manifest.UndoPlan;
 import io.quorumlb.consensus.manifest.UndoPlanner;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.PoolGeneration;
-import io.quorumlb.consensus.pool.PreviousOwners;
 import io.quorumlb.maglev.HashAlgoVersion;
-import io.quorumlb.maglev.SlotTable;
-import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Changes a running pool's algorithm or slot count. */
@@ -52,42 +45,8 @@ class PoolUpgradeTest {
         return applied.outcome();
     }
 
-    private List<PoolGeneration> generations() {
-        return state().history().getOrDefault(pool().id(), List.of());
-    }
-
     private Outcome asked(HashAlgoVersion algorithm, int slots) {
         return apply(new Command.PreparePoolUpgrade("web", algorithm, slots));
-    }
-
-    private void upgraded(HashAlgoVersion algorithm, int slots) {
-        assertInstanceOf(Outcome.Done.class, asked(algorithm, slots));
-        assertInstanceOf(
-                Outcome.Done.class,
-                apply(UpgradePlan.of(state(), generations(), algorithm, slots).command()));
-        assertEquals(algorithm, pool().algorithm());
-        assertEquals(slots, pool().slots());
-        assertEquals(Optional.empty(), pool().upgrade());
-        assertEquals(last().build().digest(), last().expected());
-    }
-
-    private void endHandover() {
-        PoolGeneration last = last();
-        SortedMap<Integer, Integer> weights = new TreeMap<>();
-        last.members().forEach(member -> weights.put(member.id(), member.effectiveWeight()));
-        web.apply(TestObjects.generation(
-                last.poolId(), last.number() + 1, state().revision(), weights, last.expected(), "over"));
-    }
-
-    /** Returns who has the connections of each slot that are older than the handover. */
-    private List<Integer> keepers() {
-        SlotTable table = last().build();
-        Optional<SlotTable> elders = PreviousOwners.of(generations()).table();
-        return IntStream.range(0, table.definition().slots())
-                .mapToObj(slot -> elders.map(elder -> elder.owner(slot))
-                        .filter(elder -> elder != SlotTable.NO_OWNER)
-                        .orElse(table.owner(slot)))
-                .toList();
     }
 
     @Test
@@ -103,57 +62,22 @@ class PoolUpgradeTest {
     }
 
     @Test
-    void aLargerTableLeavesEveryConnectionWhereItIs() {
-        SlotTable before = last().build();
-        UpgradePlan plan = UpgradePlan.of(state(), generations(), HashAlgoVersion.V1, 4096);
-        assertEquals(0, plan.brokenSlots());
-        assertEquals(
-                plan.movement().moved(),
-                plan.kept().values().stream().mapToInt(Integer::intValue).sum());
-        upgraded(HashAlgoVersion.V1, 4096);
-        List<Integer> keepers = keepers();
-        for (int slot = 0; slot < 4096; slot++) {
-            assertEquals(before.owner(slot % 1024), keepers.get(slot));
-        }
-    }
-
-    @Test
-    void smallerTableBreaksThePredictedConnections() {
-        upgraded(HashAlgoVersion.V2, 4096);
-        endHandover();
-        SlotTable before = last().build();
-        UpgradePlan plan = UpgradePlan.of(state(), generations(), HashAlgoVersion.V2, 1024);
-        upgraded(HashAlgoVersion.V2, 1024);
-        int broken = 0;
-        List<Integer> keepers = keepers();
-        for (int slot = 0; slot < 4096; slot++) {
-            broken += before.owner(slot) == keepers.get(slot % 1024) ? 0 : 1;
-        }
-        assertTrue(broken > 1000, "most parts of a slot were others'");
-        assertEquals(broken, plan.brokenSlots());
-    }
-
-    /** What began in between is remembered by the switches, if its slot leads to them. */
-    @Test
-    void revertDuringTheHandoverTracksAllMovedSlots() {
-        SlotTable first = last().build();
-        upgraded(HashAlgoVersion.V2, 4096);
-        SlotTable larger = last().build();
-        upgraded(HashAlgoVersion.V2, 1024);
-        assertEquals(first, last().build());
-        SlotTable elders = PreviousOwners.of(generations()).table().orElseThrow();
-        for (int slot = 0; slot < 4096; slot++) {
-            if (larger.owner(slot) != first.owner(slot % 1024)) {
-                assertEquals(first.owner(slot % 1024), elders.owner(slot % 1024));
-            }
-        }
+    void activationChangesThePoolAndItsTableInOneEntry() {
+        asked(HashAlgoVersion.V1, 4096);
+        assertInstanceOf(
+                Outcome.Done.class,
+                apply(UpgradePlan.of(state(), last(), HashAlgoVersion.V1, 4096).command()));
+        assertEquals(HashAlgoVersion.V1, pool().algorithm());
+        assertEquals(4096, pool().slots());
+        assertEquals(Optional.empty(), pool().upgrade());
+        assertEquals(last().build().digest(), last().expected());
     }
 
     @Test
     void aChangeInBetweenIsNotHeldUpAndAnOutdatedUpgradeIsRefused() {
         asked(HashAlgoVersion.V1, 2048);
         Command early =
-                UpgradePlan.of(state(), generations(), HashAlgoVersion.V1, 2048).command();
+                UpgradePlan.of(state(), last(), HashAlgoVersion.V1, 2048).command();
         web.drain(1);
         web.commit();
         assertEquals(1024, last().slots());
@@ -167,7 +91,7 @@ class PoolUpgradeTest {
     void cancelledUpgradeCannotBeActivated() {
         asked(HashAlgoVersion.V1, 2048);
         Command.CommitGeneration late =
-                UpgradePlan.of(state(), generations(), HashAlgoVersion.V1, 2048).command();
+                UpgradePlan.of(state(), last(), HashAlgoVersion.V1, 2048).command();
         assertInstanceOf(Outcome.Done.class, apply(new Command.CancelPoolUpgrade("web")));
         assertEquals(
                 Outcome.Cause.STALE,
@@ -204,8 +128,7 @@ class PoolUpgradeTest {
     void undoOfAnUpgradeRequestsTheFormerTable() {
         asked(HashAlgoVersion.V1, 2048);
         long revision = state().revision();
-        web.apply(
-                UpgradePlan.of(state(), generations(), HashAlgoVersion.V1, 2048).command());
+        web.apply(UpgradePlan.of(state(), last(), HashAlgoVersion.V1, 2048).command());
         var undone = assertInstanceOf(UndoPlan.Possible.class, UndoPlanner.of(state(), revision));
         ApplyResult applied = StateMachine.apply(state(), undone.command());
         Pool after = applied.state().model().pool("web").orElseThrow();

@@ -9,23 +9,17 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.field.PoolFields;
-import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
-import io.quorumlb.consensus.pool.PreviousOwners;
-import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.maglev.SlotTable;
-import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,12 +28,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class RetentionRulesTest {
-    private final PoolFixture web = PoolFixture.up(4);
+    private final TrackedPools cluster = new TrackedPools(4);
+    private final PoolFixture web = cluster.web;
     private final SlotTable original = web.current().build();
 
     @BeforeEach
     void drainOnFailure() {
-        web.apply(new Command.SetFeatureLevel(RetentionRules.LEVEL));
+
         set(OnFailure.DRAIN);
     }
 
@@ -47,9 +42,9 @@ class RetentionRulesTest {
         web.apply(new Command.UpdatePool("web", PoolFields.ON_FAILURE.to(value)));
     }
 
-    private void listen(Protocol protocol) {
-        web.apply(new Command.CreateListener(
-                "web", TestObjects.listener(0, protocol.name(), IpAddress.parse("10.99.0.10"), protocol, 53, 0)));
+    private void listenOnlyOn(Protocol protocol) {
+        cluster.listen("dns", "web", protocol, 53);
+        web.apply(new Command.DeleteListener("www"));
     }
 
     private Plan.Commit fail(int... members) {
@@ -57,22 +52,21 @@ class RetentionRulesTest {
         return web.commit();
     }
 
-    private PreviousOwners previous() {
-        return PreviousOwners.of(Objects.requireNonNull(web.state.history().get(WEB)));
+    /** Returns the members that have lost their connections. */
+    private List<Integer> lost() {
+        return IntStream.rangeClosed(1, 4)
+                .filter(member -> !web.state.membersWithConnections(WEB).contains(member))
+                .boxed()
+                .toList();
     }
 
     /** Returns true if the connections that predate all changes still reach the member. */
     private boolean keeps(int member) {
-        PreviousOwners previous = previous();
-        SlotTable now = web.current().build();
-        return !previous.lost().contains(member)
+        SlotTable owners = cluster.unknownConnections(WEB);
+        return !lost().contains(member)
                 && IntStream.range(0, original.slots())
                         .filter(slot -> original.owner(slot) == member)
-                        .allMatch(slot -> member
-                                == previous.table()
-                                        .map(table -> table.owner(slot))
-                                        .filter(owner -> owner != SlotTable.NO_OWNER)
-                                        .orElse(now.owner(slot)));
+                        .allMatch(slot -> owners.owner(slot) == member);
     }
 
     @Test
@@ -92,8 +86,8 @@ class RetentionRulesTest {
         assertEquals(
                 "connections of be1 released: its host is unreachable",
                 web.current().reason());
-        assertTrue(previous().lost().contains(1));
-        assertTrue(web.current().continuesHandover(before), "the handover's timers run on");
+        assertTrue(lost().contains(1));
+        assertTrue(web.current().continuesHandover(before), "it is no new change");
         assertInstanceOf(Plan.Keep.class, web.plan());
     }
 
@@ -101,7 +95,7 @@ class RetentionRulesTest {
     void resetPoolReleasesAFailedMemberWithoutAHandover() {
         set(OnFailure.RESET);
         assertEquals(Retention.NONE, fail(1).command().retention());
-        assertEquals(0, web.current().handoverFrom());
+        assertFalse(web.state.isInHandover(WEB));
         assertFalse(keeps(1));
     }
 
@@ -109,7 +103,7 @@ class RetentionRulesTest {
     void memberThatIsAlreadyUnreachableStartsNoHandover() {
         web.unreachable.add(1);
         fail(1);
-        assertEquals(0, web.current().handoverFrom());
+        assertFalse(web.state.isInHandover(WEB));
     }
 
     @Test
@@ -134,19 +128,17 @@ class RetentionRulesTest {
         web.commit();
         web.unreachable.clear();
         fail(2);
-        assertTrue(previous().lost().contains(1));
+        assertTrue(lost().contains(1));
         web.apply(Command.setMemberAdmin("web", "be1", AdminState.ENABLED));
         web.commit();
-        assertFalse(previous().lost().contains(1));
+        assertFalse(lost().contains(1));
     }
 
     @Test
     void connectionsOutlastAnOutageOfAllMembers() {
         fail(1);
         fail(2, 3, 4);
-        assertEquals(Optional.empty(), previous().table());
-        web.apply(Command.CommitGeneration.repeating(web.current(), web.state.revision(), "five minutes")
-                .withRemembered(Remembered.EVERYTHING));
+
         web.see(UP, 3);
         web.commit();
         assertTrue(IntStream.rangeClosed(1, 4).allMatch(this::keeps));
@@ -159,7 +151,7 @@ class RetentionRulesTest {
         web.commit();
         web.see(UP, 3);
         web.commit();
-        assertFalse(previous().table().orElseThrow().slotsByMember().getOrDefault(1, 0) > 0);
+        assertFalse(cluster.unknownConnections(WEB).slotsByMember().getOrDefault(1, 0) > 0);
         assertTrue(keeps(2));
     }
 
@@ -185,7 +177,7 @@ class RetentionRulesTest {
                 web.current().reason());
         web.apply(new Command.HoldMember("web", "be2", Health.DOWN, 60_000, ""));
         web.commit();
-        assertEquals(List.of(1, 2), List.copyOf(previous().lost()));
+        assertEquals(List.of(1, 2), lost());
     }
 
     @Test
@@ -193,7 +185,7 @@ class RetentionRulesTest {
         fail(1);
         web.apply(new Command.DeleteMember("web", "be1"));
         fail(2);
-        assertEquals(List.of(1), List.copyOf(previous().lost()));
+        assertEquals(List.of(1), lost());
     }
 
     @Test
@@ -207,18 +199,17 @@ class RetentionRulesTest {
     }
 
     @Test
-    void udpListenerMakesThePoolReset() {
-        listen(Protocol.TCP);
+    void poolThatReceivesOnlyUdpResets() {
         fail(1);
-        listen(Protocol.UDP);
+        listenOnlyOn(Protocol.UDP);
         fail(2);
-        assertEquals(List.of(1, 2), List.copyOf(previous().lost()));
+        assertEquals(List.of(1, 2), lost());
     }
 
     @ParameterizedTest
     @EnumSource(Protocol.class)
     void failedCheckReleasesADrainedMemberOnlyInAUdpPool(Protocol protocol) {
-        listen(protocol);
+        listenOnlyOn(protocol);
         web.drain(1);
         web.commit();
         web.see(DOWN, 1);
@@ -238,8 +229,8 @@ class RetentionRulesTest {
         assertTrue(keeps(1) && keeps(2));
         web.unreachable.addAll(List.of(1, 2));
         web.commit();
-        assertEquals(List.of(1, 2), List.copyOf(previous().lost()));
-        assertTrue(previous().deleted().isEmpty());
+        assertEquals(List.of(1, 2), lost());
+        assertTrue(web.state.deletedMembers(WEB).isEmpty());
         assertInstanceOf(Plan.Keep.class, web.plan());
     }
 
@@ -260,6 +251,8 @@ class RetentionRulesTest {
         web.commit();
         web.state = SnapshotCodec.fromWire(SnapshotCodec.toWire(web.state));
         assertEquals(OnFailure.DRAIN, web.pool().onFailure());
-        assertEquals(Retention.of(List.of(1), List.of(2)), web.current().retention());
+        assertEquals(
+                Retention.of(List.of(1), List.of(2), List.of(1, 2)),
+                web.current().retention());
     }
 }

@@ -54,8 +54,10 @@ class SlotHandoversTest {
 
     private void upgrade(int slots) {
         web.apply(new Command.PreparePoolUpgrade("web", HashAlgoVersion.V2, slots));
-        var plan = UpgradePlan.of(web.state, web.state.history().find(WEB).orElseThrow(), HashAlgoVersion.V2, slots);
-        assertEquals(0, plan.brokenSlots());
+        var plan = UpgradePlan.of(web.state, web.current(), HashAlgoVersion.V2, slots);
+        assertEquals(
+                plan.movement().moved(),
+                plan.kept().values().stream().mapToInt(Integer::intValue).sum());
         web.apply(plan.command());
     }
 
@@ -293,17 +295,28 @@ class SlotHandoversTest {
     }
 
     @Test
-    void releasedHandoverFinishesByItsOwnRules() {
+    void changeWithoutTheConnectionTableStartsNoHandover() {
         web.state = web.state.withHandovers(Handovers.NONE);
         drain(1);
-        web.apply(new Command.SetConnectionTag(1));
-        drain(2);
-        assertFalse(web.state.usesConnectionTable(WEB));
-        assertEquals(1, web.current().handoverFrom());
-        assertEquals(Map.of(), web.state.handovers().pools());
+        assertEquals(0, web.current().handoverFrom());
+        assertFalse(web.state.isInHandover(WEB));
+    }
 
-        web.apply(Command.CommitGeneration.repeating(web.current(), web.state.revision(), "over")
-                .withHandoverFrom(0));
+    @Test
+    void storedLevelOneHandoverReplaysAndThenEndsWithTheSameTable() {
+        web.state = web.state.withHandovers(Handovers.NONE);
+        web.drain(1);
+        web.apply(assertInstanceOf(Plan.Commit.class, web.plan()).command().withHandoverFrom(1));
+        web.apply(new Command.SetConnectionTag(1));
+        assertEquals(1, web.current().handoverFrom());
+        assertFalse(web.state.usesConnectionTable(WEB));
+
+        web.moment = PoolView.Phase.SETTLING;
+        assertEquals(0, web.commit().movement().moved());
+        assertEquals("the handover from before the upgrade ends", web.current().reason());
+        assertFalse(web.state.isInHandover(WEB));
+        web.moment = PoolView.Phase.FREE;
+        assertInstanceOf(Plan.Keep.class, web.plan());
         drain(3);
         assertTrue(cluster.handover(WEB).trackedSlots() > 0);
     }

@@ -53,7 +53,7 @@ public final class PoolUpgrade implements SessionCommand {
 
     @Option(
             names = {"--plan", "--dry-run"},
-            description = "Show the moved slots, broken connections and switch cost, without changing anything.")
+            description = "Show the moved slots and the switch cost, without changing anything.")
     private boolean plan;
 
     @Option(names = "--cancel", description = "Cancel the pending upgrade.")
@@ -61,7 +61,7 @@ public final class PoolUpgrade implements SessionCommand {
 
     @Option(
             names = "--yes",
-            description = "Proceed even if connections break. Only reducing the slot count below feature level 2 does.")
+            description = "Proceed even if a node of an earlier release predicts that connections break.")
     private boolean yes;
 
     @Mixin

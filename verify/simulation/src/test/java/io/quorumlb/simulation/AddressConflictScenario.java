@@ -37,10 +37,10 @@ final class AddressConflictScenario {
         this.dice = new SeededRandom(world.settings.seed()).fork("address conflicts");
     }
 
-    /** Runs for every fourth seed, if the nodes know each other's MAC addresses. Returns true if it did. */
+    /** Runs for every fourth seed. Returns true if it did. */
     boolean run() {
         ClusterState cluster = world.checks.canon.latest();
-        if (world.settings.seed() % 4 != 1 || cluster.featureLevel() < 2) {
+        if (world.settings.seed() % 4 != 1) {
             return false;
         }
         Segment segment =

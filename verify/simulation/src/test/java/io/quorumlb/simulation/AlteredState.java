@@ -9,7 +9,6 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.PoolGeneration;
-import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.TableMember;
@@ -49,11 +48,7 @@ final class AlteredState {
 
     /** Returns the state as if connections went with their slots. */
     static ClusterState withoutHandovers(ClusterState state) {
-        return withHistory(
-                state.withHandovers(Handovers.NONE.withTag(state.handovers().tag())),
-                (_, generations) -> generations.stream()
-                        .map(old -> old.withHandoverFrom(0).withRemembered(Remembered.NOTHING))
-                        .toList());
+        return state.withHandovers(Handovers.NONE.withTag(state.handovers().tag()));
     }
 
     /** Returns the state as if no failed member kept its connections. */

@@ -32,9 +32,6 @@ final class ApiClients {
     private static final Duration CLEAN_UP_PERIOD = Duration.ofMillis(500);
     private static final int RETRY_PERCENT = 50;
 
-    /** The feature level from which every retry returns its first result. */
-    private static final int FIRST_RESULT_SINCE = 2;
-
     private final World world;
     private final Operators operators;
     private final SeededRandom dice;
@@ -211,9 +208,7 @@ final class ApiClients {
             succeeded.accept(WriteRpcs.of(request).getName());
             if (dice.percent(RETRY_PERCENT)) {
                 // Below that level an entry is identified by its command, which a retry may no longer yield.
-                retry(
-                        request,
-                        Optional.of(done).filter(_ -> attempt.state().cluster().featureLevel() >= FIRST_RESULT_SINCE));
+                retry(request, Optional.of(done));
             }
         }
     }

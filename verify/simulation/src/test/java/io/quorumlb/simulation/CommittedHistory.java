@@ -27,9 +27,8 @@ final class CommittedHistory {
      *
      * @param generation as applied first
      * @param owners member id by slot, of the table that it defines
-     * @param featureLevel the cluster's then
      */
-    record Committed(PoolGeneration generation, List<Integer> owners, int featureLevel) {}
+    record Committed(PoolGeneration generation, List<Integer> owners) {}
 
     private final SortedMap<Long, ClusterState> states = new TreeMap<>();
     private final SortedMap<Long, ClusterState> byRevision = new TreeMap<>();
@@ -54,7 +53,7 @@ final class CommittedHistory {
                     "%s has a different state at index %d: revision %d, first seen %d"
                             .formatted(node, index, state.revision(), known.revision()));
         }
-        state.history().forEach((pool, history) -> generations(node, pool, history, state.featureLevel()));
+        state.history().forEach((pool, history) -> generations(node, pool, history));
         byRevision.putIfAbsent(state.revision(), state);
         boolean first = index > lastIndex;
         if (first) {
@@ -134,7 +133,7 @@ final class CommittedHistory {
         return emptyOnce.contains(pool);
     }
 
-    private void generations(NodeId node, int pool, List<PoolGeneration> history, int featureLevel) {
+    private void generations(NodeId node, int pool, List<PoolGeneration> history) {
         SortedMap<Integer, Long> ofNode = numbers.computeIfAbsent(node, _ -> new TreeMap<>());
         long highest = ofNode.getOrDefault(pool, 0L);
         long before = 0;
@@ -146,7 +145,7 @@ final class CommittedHistory {
             }
             before = generation.number();
             if (before >= highest) {
-                committed(node, generation, featureLevel);
+                committed(node, generation);
             }
         }
         if (before < highest) {
@@ -157,7 +156,7 @@ final class CommittedHistory {
         ofNode.put(pool, before);
     }
 
-    private void committed(NodeId node, PoolGeneration generation, int featureLevel) {
+    private void committed(NodeId node, PoolGeneration generation) {
         SortedMap<Long, Committed> ofPool = generations.computeIfAbsent(generation.poolId(), _ -> new TreeMap<>());
         Committed known = ofPool.get(generation.number());
         if (known != null) {
@@ -189,7 +188,7 @@ final class CommittedHistory {
                             .formatted(
                                     generation.poolId(), generation.number(), generation.expected(), table.digest()));
         }
-        ofPool.put(generation.number(), new Committed(generation, SlotOwners.of(table), featureLevel));
+        ofPool.put(generation.number(), new Committed(generation, SlotOwners.of(table)));
         generation.eligible().stream().map(TableMember::id).forEach(eligibleOnce::add);
     }
 

@@ -28,7 +28,7 @@ final class ForwardingChanges {
 
     /** Returns a change, or empty if the operator writes something else this time. */
     Optional<Command> next() {
-        if (world.settings.old() == 0 && failures.percent(5)) {
+        if (failures.percent(5)) {
             return Optional.of(new Command.UpdatePool(
                     SimTopology.POOL, PoolFields.ON_FAILURE.to(failures.pick(List.of(OnFailure.values())))));
         }

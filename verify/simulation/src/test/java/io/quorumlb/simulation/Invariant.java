@@ -46,8 +46,7 @@ enum Invariant {
     CLIENTS_KEEP_THEIR_MEMBER,
     /** Without traffic every handover ends, and the connection tables become empty. */
     HANDOVERS_END,
-    /** Until the cluster uses the connection table, a connection that predates a planned change stays with its member. */
-    OLDER_CONNECTIONS_STAY,
+
     /** A drained or deleted member, or a failed one in a pool that drains those, loses its connections only with its host. */
     RELEASED_ONLY_WHEN_UNREACHABLE,
     /**

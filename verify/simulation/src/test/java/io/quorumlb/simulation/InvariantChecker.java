@@ -92,11 +92,7 @@ final class InvariantChecker {
     }
 
     private static void maintenance(SimNode node) {
-        boolean gone = node.state()
-                .announcement()
-                .maintenanceWithdrawAt()
-                .filter(node.now()::reached)
-                .isPresent();
+        boolean gone = node.state().cluster().nodes().maintenance(node.id).isPresent();
         if (gone && node.state().log().caughtUp()) {
             throw new InvariantViolation(
                     Invariant.MAINTENANCE_LASTS,

@@ -6,7 +6,6 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.AdminState;
-import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.Member;
@@ -76,13 +75,6 @@ final class Operators {
 
     void rest() {
         busy = false;
-    }
-
-    /** Sends a new node an entry that needs feature level 1: it must not reach the log beside a node of level 0. */
-    void writeWhatIsNew(SimNode node) {
-        if (node.acting() && node.featureLevel() == FeatureLevel.known()) {
-            write(node, new Command.SetFeatureLevel(1), _ -> {});
-        }
     }
 
     private Command drawn() {

@@ -13,7 +13,6 @@ import io.quorumlb.simulated.ovs.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** The client packets that the checks send through the switches. */
 final class PacketCorpus {
@@ -64,14 +63,6 @@ final class PacketCorpus {
         }
     }
 
-    /**
-     * A connection that exists before a change of the switch.
-     *
-     * @param member where its packets went then
-     * @param now finds where they go now
-     */
-    record Established(Optional<Destination> member, Supplier<Optional<Destination>> now) {}
-
     private final World world;
     private final SimNode node;
     private final List<Packet> packets = new ArrayList<>();
@@ -114,23 +105,6 @@ final class PacketCorpus {
             }
         }
         return new Fate(client, set, slot, changesHands, destination(client, verdict));
-    }
-
-    /**
-     * Returns a connection of a client. With source NAT the switch has tracked it from its SYN on; in the other modes it
-     * is older than all that the switch tracks.
-     */
-    Established establish(Fate fate) {
-        Packet packet = packets.get(fate.client());
-        Supplier<Optional<Destination>> now = () -> destination(fate.client(), node.ovs.trace(packet.established()));
-        if (fate.member()
-                .filter(member -> member.mode() == Forwarding.SOURCE_NAT)
-                .isPresent()) {
-            SimConnection connection = connect(fate.client());
-            var _ = connection.reply();
-            now = () -> connection.request().flatMap(departure -> Destination.of(world, packet, departure));
-        }
-        return new Established(now.get(), now);
     }
 
     private static int exact(FlowKey key, Field field) {

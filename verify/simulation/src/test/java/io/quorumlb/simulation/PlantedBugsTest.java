@@ -52,7 +52,7 @@ class PlantedBugsTest {
                 Arguments.of(PlantedBug.FORGETS_INCARNATIONS, 1, EnumSet.of(Invariant.CONVERGES_WITHIN_BOUND)),
                 Arguments.of(
                         PlantedBug.ORDER_OF_A_HASH_SET,
-                        3,
+                        5,
                         EnumSet.of(Invariant.ONLY_COMMITTED_IS_INSTALLED, Invariant.CONVERGES_WITHIN_BOUND)),
                 Arguments.of(PlantedBug.INSTALLS_BEFORE_COMMIT, 1, EnumSet.of(Invariant.ONLY_COMMITTED_IS_INSTALLED)),
                 Arguments.of(PlantedBug.NO_BARRIER_AFTER_A_PAUSE, 1, EnumSet.of(Invariant.NO_STALE_CHANGE_AFTER_PAUSE)),
@@ -65,14 +65,13 @@ class PlantedBugsTest {
                         PlantedBug.TAKES_VIPS_WITHOUT_QUORUM,
                         6,
                         EnumSet.of(Invariant.VIPS_FOLLOW_THE_LOG, Invariant.GATEWAYS_FOLLOW_THE_LOG)),
-                Arguments.of(PlantedBug.CONNECTIONS_GO_WITH_SLOTS, 10, EnumSet.of(Invariant.OLDER_CONNECTIONS_STAY)),
                 Arguments.of(
                         PlantedBug.FAILED_CHECK_IS_DEATH, 19, EnumSet.of(Invariant.RELEASED_ONLY_WHEN_UNREACHABLE)),
                 Arguments.of(PlantedBug.UNKNOWN_IS_DONE, 19, EnumSet.of(Invariant.ACKNOWLEDGED_WRITE_SURVIVES)),
                 Arguments.of(PlantedBug.FORGETS_REQUESTS, 1, EnumSet.of(Invariant.WRITE_APPLIED_ONCE)),
                 Arguments.of(
                         PlantedBug.OLD_VERSIONS_PASS_FOR_NEW, 1, EnumSet.of(Invariant.ENTRIES_WITHIN_FEATURE_LEVEL)),
-                Arguments.of(PlantedBug.HOLDS_NEVER_END, 1, EnumSet.of(Invariant.CONVERGES_WITHIN_BOUND)),
+                Arguments.of(PlantedBug.HOLDS_NEVER_END, 7, EnumSet.of(Invariant.CONVERGES_WITHIN_BOUND)),
                 Arguments.of(PlantedBug.OPENS_WITHOUT_NEED, 2, EnumSet.of(Invariant.ONLY_ELIGIBLE_MEMBERS)),
                 Arguments.of(PlantedBug.BUILDS_ANOTHER_COMING_TABLE, 7, EnumSet.of(Invariant.CONVERGES_WITHIN_BOUND)),
                 Arguments.of(

@@ -103,7 +103,7 @@ final class RevisionChecks {
     }
 
     private static Optional<String> tableMismatch(List<Flow> flows, int pool, long oldest) {
-        long installed = HandoverChecks.generations(flows).getOrDefault(pool, 0L);
+        long installed = SwitchChecks.generations(flows).getOrDefault(pool, 0L);
         return installed >= oldest
                 ? Optional.empty()
                 : Optional.of("has generation %d instead of %d".formatted(installed, oldest));

@@ -1,12 +1,10 @@
 package io.quorumlb.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.report.ClusterViews;
-import io.quorumlb.node.core.state.Hubs;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -88,14 +86,6 @@ class ScaleTest {
                     node.running(),
                     ClusterViews.view(spoke.state(), node.id, spoke.now()).reachable(),
                     node.id::value);
-        }
-    }
-
-    @Test
-    void belowFeatureLevelTwoEveryNodeIsAHub() {
-        World world = Simulation.converged(WorldSettings.measured(7, 5).underLoad(WriteLoad.Target.OTHER_POOL, 1));
-        for (SimNode node : world.nodes()) {
-            assertFalse(Hubs.of(node.state().settings(), node.state().cluster()).isSpoke());
         }
     }
 

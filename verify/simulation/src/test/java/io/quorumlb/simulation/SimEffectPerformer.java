@@ -67,8 +67,7 @@ final class SimEffectPerformer {
                         segments)
                 .withBgp(!world.settings.network().ownedVip())
                 .withMembership(ClusterMembership.configured(addresses))
-                // The first release says nothing of its folder.
-                .withDisk(featureLevel == 0 ? "" : "folder of " + self)
+                .withDisk("folder of " + self)
                 .withRandomTag(new SeededRandom(world.settings.seed())
                         .fork("tag of " + self)
                         .between(1, Long.MAX_VALUE))

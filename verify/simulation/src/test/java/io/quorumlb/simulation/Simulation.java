@@ -298,9 +298,8 @@ final class Simulation {
         Runnable stopClients = () -> {};
         if (world.settings.kind() == WorldSettings.Kind.ANYTHING) {
             stopClients = clients.start(world, operators);
-            // Other clients may change the service beyond recognition, and an earlier release has no connection table.
-            if (clients.equals(Clients.NONE)
-                    && world.checks.canon.latest().connectionTag().isPresent()) {
+            // Other clients may change the service beyond recognition.
+            if (clients.equals(Clients.NONE)) {
                 traffic.start(CONNECTIONS_FEW);
             }
             operators.work();
@@ -316,7 +315,7 @@ final class Simulation {
         stopClients.run();
     }
 
-    /** Each old node becomes new at some time; somebody tries before and after whether the cluster is. */
+    /** Upgrades each node of the previous release at some time during the faults. */
     private void upgrade() {
         var versions = new SeededRandom(world.settings.seed()).fork("upgrades");
         Duration faults = world.settings.faults();
@@ -324,8 +323,6 @@ final class Simulation {
             if (node.featureLevel() < FeatureLevel.known()) {
                 Duration takes = versions.millis(100, 1_500);
                 world.scheduler.after(versions.between(Duration.ZERO, faults), () -> node.upgrade(takes));
-                SimNode asked = versions.pick(world.nodes());
-                world.scheduler.after(versions.between(Duration.ZERO, faults), () -> operators.writeWhatIsNew(asked));
             }
         }
     }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Checks the flow changes, installed flows and forwarding of each switch against the committed state. */
 final class SwitchChecks {
@@ -96,6 +97,20 @@ final class SwitchChecks {
         }
     }
 
+    /** Returns the generation that a switch's markers name, by pool. */
+    static SortedMap<Integer, Long> generations(Collection<Flow> flows) {
+        SortedMap<Integer, Long> generations = new TreeMap<>();
+        for (Flow flow : flows) {
+            if (flow.key().table() == MARKER_TABLE) {
+                flow.key()
+                        .match()
+                        .term(Field.REG0)
+                        .ifPresent(pool -> generations.put((int) pool.value(), written(flow, Field.REG3)));
+            }
+        }
+        return generations;
+    }
+
     static long written(Flow flow, Field field) {
         for (Instruction instruction : flow.instructions()) {
             if (instruction instanceof Instruction.ApplyActions(var actions)) {
@@ -111,14 +126,7 @@ final class SwitchChecks {
 
     /** Returns what the switch holds now, and where some packets go. */
     Change before(SimNode node) {
-        List<PacketCorpus.Fate> fates = sample(node);
-        return new Change(
-                node.ovs.owners(),
-                fates,
-                canon.latest().connectionTag().isEmpty()
-                        ? fates.stream().map(node.ovs.corpus::establish).toList()
-                        : List.of(),
-                HandoverChecks.generations(node.ovs.flows()));
+        return new Change(node.ovs.owners(), sample(node));
     }
 
     private List<PacketCorpus.Fate> sample(SimNode node) {
@@ -175,9 +183,6 @@ final class SwitchChecks {
         });
         if (!touched) {
             before.fates().forEach(fate -> requireUnmoved(node, before, fate));
-            if (canon.latest().connectionTag().isEmpty()) {
-                new HandoverChecks(canon, node).requireThatTheyStay(before);
-            }
         }
     }
 
@@ -207,14 +212,9 @@ final class SwitchChecks {
      *
      * @param owners of the slots by pool
      * @param fates of packets
-     * @param older the same clients' existing connections
-     * @param generations by pool
+     *
      */
-    record Change(
-            SortedMap<Integer, List<Integer>> owners,
-            List<PacketCorpus.Fate> fates,
-            List<PacketCorpus.Established> older,
-            SortedMap<Integer, Long> generations) {}
+    record Change(SortedMap<Integer, List<Integer>> owners, List<PacketCorpus.Fate> fates) {}
 
     private void requireUnmoved(SimNode node, Change before, PacketCorpus.Fate then) {
         PacketCorpus.Fate now = node.ovs.corpus.fate(then.client());

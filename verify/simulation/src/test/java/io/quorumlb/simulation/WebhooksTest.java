@@ -18,7 +18,7 @@ class WebhooksTest {
     private static Stream<Simulation.Result> run(long from, int count, Clients clients) {
         return Stream.iterate(from, seed -> seed + 1)
                 .map(seed -> WorldSettings.withPowerLosses(seed, 3))
-                .filter(settings -> settings.kind() == WorldSettings.Kind.ANYTHING && settings.old() == 0)
+                .filter(settings -> settings.kind() == WorldSettings.Kind.ANYTHING && !settings.upgrading())
                 .limit(count)
                 .map(settings -> Simulation.run(settings, PlantedBug.NOTHING, Transcript.none(), clients));
     }

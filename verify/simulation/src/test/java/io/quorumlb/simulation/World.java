@@ -55,7 +55,7 @@ final class World {
         this.log = new SimLog(this, dice.fork("log"));
         this.checks = new InvariantChecker(this);
         for (NodeId id : SimTopology.nodes(settings.nodes())) {
-            int level = nodes.size() < settings.old() ? settings.oldLevel() : FeatureLevel.known();
+            int level = settings.upgrading() ? FeatureLevel.PREVIOUS_RELEASE : FeatureLevel.known();
             nodes.put(id, new SimNode(this, id, level, dice.fork("node " + id)));
         }
         new StatusChecks(this).watch();

@@ -1,6 +1,5 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.monitor.DnsQuestion;
@@ -39,8 +38,7 @@ import java.util.OptionalInt;
  * @param kind the scenario
  * @param whenEmpty the listener's policy for an empty pool
  * @param minEligible the number of eligible members that ends the empty state
- * @param old the number of nodes that start on an earlier release and are upgraded one by one during the faults
- * @param oldLevel the feature level of that release
+ * @param upgrading true if the nodes start on the previous release and are upgraded during the faults
  * @param load the target of the writes in a run of kind {@link Kind#WRITE_LOAD}
  * @param network the links, the announcement of the VIP and the forwarding modes
  * @param voters the number of nodes that vote, from n1 on
@@ -61,8 +59,7 @@ record WorldSettings(
         Kind kind,
         EmptyPolicy whenEmpty,
         int minEligible,
-        int old,
-        int oldLevel,
+        boolean upgrading,
         WriteLoad.Target load,
         NetworkPlan network,
         int voters,
@@ -119,7 +116,7 @@ record WorldSettings(
         var interval = Duration.ofMillis(kind == Kind.OLD_NEWS ? 200 : dice.pick(List.of(200, 300, 500, 1000)));
         var timeout = interval.dividedBy(dice.pick(List.of(1, 2, 2)));
         HealthMonitor monitor = monitor(interval, timeout, (int) dice.between(1, 3), (int) dice.between(1, 3));
-        int old = kind == Kind.ANYTHING && versions.percent(30) ? (int) versions.between(1, nodes) : 0;
+        boolean upgrading = kind == Kind.ANYTHING && versions.percent(30);
         return new WorldSettings(
                 seed,
                 nodes,
@@ -135,20 +132,19 @@ record WorldSettings(
                 kind,
                 empty.pick(POLICIES),
                 (int) empty.between(1, 3),
-                old,
-                versions.percent(35) ? 0 : 1 + Math.floorMod(seed, FeatureLevel.known() - 1),
+                upgrading,
                 load.pick(List.of(WriteLoad.Target.values())),
-                old > 0 ? NetworkPlan.DEDICATED_NAT : NetworkPlan.drawn(new SeededRandom(seed).fork("network")),
+                NetworkPlan.drawn(new SeededRandom(seed).fork("network")),
                 nodes,
                 Duration.ZERO);
     }
 
-    /** Returns the pool's initial setting. Earlier releases have only the default. */
+    /** Returns the pool's initial setting.  */
     OnFailure onFailure() {
-        return old == 0 && new SeededRandom(seed).fork("on failure").percent(60) ? OnFailure.DRAIN : OnFailure.RESET;
+        return new SeededRandom(seed).fork("on failure").percent(60) ? OnFailure.DRAIN : OnFailure.RESET;
     }
 
-    /** Returns the same world on another network. Only a plan that every feature level supports keeps the old nodes. */
+    /** Returns the same world on another network.  */
     WorldSettings on(NetworkPlan other) {
         return new WorldSettings(
                 seed,
@@ -165,16 +161,15 @@ record WorldSettings(
                 kind,
                 whenEmpty,
                 minEligible,
-                other.equals(NetworkPlan.DEDICATED_NAT) ? old : 0,
-                oldLevel,
+                upgrading,
                 load,
                 other,
                 voters,
                 syncMax);
     }
 
-    /** Returns the same world with steady writes in place of its faults, in a cluster that stays at a feature level. */
-    WorldSettings underLoad(WriteLoad.Target target, int featureLevel) {
+    /** Returns the same world with steady writes in place of its faults. */
+    WorldSettings underLoad(WriteLoad.Target target) {
         return new WorldSettings(
                 seed,
                 nodes,
@@ -190,8 +185,7 @@ record WorldSettings(
                 Kind.WRITE_LOAD,
                 whenEmpty,
                 minEligible,
-                featureLevel < FeatureLevel.known() ? 1 : 0,
-                featureLevel,
+                false,
                 target,
                 NetworkPlan.DEDICATED_NAT,
                 voters,
@@ -218,8 +212,7 @@ record WorldSettings(
                 Kind.CONNECTIONS,
                 usual.whenEmpty,
                 1,
-                0,
-                usual.oldLevel,
+                false,
                 usual.load,
                 network,
                 nodes,
@@ -244,8 +237,7 @@ record WorldSettings(
                 usual.kind,
                 usual.whenEmpty,
                 usual.minEligible,
-                usual.old,
-                usual.oldLevel,
+                usual.upgrading,
                 usual.load,
                 usual.network,
                 nodes,
@@ -258,8 +250,7 @@ record WorldSettings(
     static WorldSettings withNonVoters(long seed, int nodes) {
         int voters = Math.min(nodes, VOTERS_MAX);
         WorldSettings usual = withPowerLosses(seed, voters);
-        // The first release has no non-voters, and the second at most 16 nodes.
-        int old = nodes <= 16 && usual.oldLevel > 0 ? usual.old : 0;
+
         return new WorldSettings(
                 seed,
                 nodes,
@@ -275,8 +266,7 @@ record WorldSettings(
                 usual.kind,
                 usual.whenEmpty,
                 usual.minEligible,
-                old,
-                usual.oldLevel,
+                usual.upgrading,
                 usual.load,
                 usual.network,
                 voters,
@@ -329,8 +319,7 @@ record WorldSettings(
                 kind == Kind.CONNECTIONS ? kind : Kind.ANYTHING,
                 whenEmpty,
                 minEligible,
-                0,
-                oldLevel,
+                false,
                 load,
                 network,
                 voters,
@@ -354,8 +343,7 @@ record WorldSettings(
                 Kind.MINORITY_LOST,
                 new EmptyPolicy.Drop(),
                 1,
-                0,
-                1,
+                false,
                 WriteLoad.Target.OTHER_POOL,
                 NetworkPlan.DEDICATED_NAT,
                 voters,
@@ -430,8 +418,7 @@ record WorldSettings(
                 usual.kind,
                 usual.whenEmpty,
                 usual.minEligible,
-                0,
-                usual.oldLevel,
+                false,
                 usual.load,
                 NetworkPlan.drawnWithTunnels(new SeededRandom(seed).fork("tunnels")),
                 usual.voters,

@@ -408,7 +408,7 @@ public sealed interface Command {
             evidence = List.copyOf(evidence.subList(0, Math.min(evidence.size(), Evidence.COUNT_MAX)));
         }
 
-        /** Returns the successor of a generation that has the same table, cause and handover. */
+        /** Returns the successor of a generation that has the same table and cause. */
         public static CommitGeneration repeating(PoolGeneration last, long revision, String reason) {
             SortedMap<Integer, Integer> weights = new TreeMap<>();
             last.members().forEach(member -> weights.put(member.id(), member.effectiveWeight()));
@@ -423,8 +423,8 @@ public sealed interface Command {
                     Basis.PREVIOUS,
                     List.of(),
                     false,
-                    last.handoverFrom(),
-                    last.remembered(),
+                    0,
+                    Remembered.NOTHING,
                     0,
                     Retention.NONE,
                     last.reportedWeights());

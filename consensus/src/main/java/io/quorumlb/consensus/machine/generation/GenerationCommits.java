@@ -134,7 +134,7 @@ public final class GenerationCommits {
             int slots,
             List<TableMember> members) {
         PoolSettings settings = settings(state, planned, commit.poolId());
-        // A handover of the released flows finishes by their rules.
+        // Released versions stored the handovers of feature level 1 in the generation, and their logs must replay.
         boolean tracked = state.usesConnectionTable(pool.id());
         PoolGeneration generation = new PoolGeneration(
                 commit.poolId(),

@@ -2,7 +2,6 @@ package io.quorumlb.consensus.machine.state;
 
 import io.quorumlb.consensus.machine.edit.ObjectIds;
 import io.quorumlb.consensus.model.GatewayId;
-import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
@@ -84,9 +83,6 @@ public record ClusterState(
         implements ClusterStateBuilder.With {
     /** The number of generations retained per pool. */
     public static final int HISTORY_MAX = 64;
-
-    private static final IdFilter<List<PoolGeneration>> IN_RELEASED_HANDOVER = new IdFilter<>(
-            generations -> !generations.isEmpty() && generations.getLast().handoverFrom() > 0);
 
     /** The last ID assigned for each kind of object. */
     public record LastIds(int segment, int pool, int member, int listener, int loadBalancer, int prefixList) {
@@ -273,7 +269,7 @@ public record ClusterState(
                 .orElse(listener.poolId());
     }
 
-    /** Returns the tag of the replicated connection table; empty while the cluster uses the released flows. */
+    /** Returns the tag of the replicated connection table; empty until the leader has chosen one. */
     public OptionalLong connectionTag() {
         return handovers.tag() == 0 ? OptionalLong.empty() : OptionalLong.of(handovers.tag());
     }
@@ -328,25 +324,19 @@ public record ClusterState(
     }
 
     /**
-     * Returns true if a pool uses the replicated connection table: the cluster has a tag, and no handover of the
-     * released flows is running in the pool.
+     * Returns true if a pool uses the replicated connection table: the cluster has a tag, and the pool's generation has no
+     * handover of feature level 1. The Raft logs of released versions replay by this rule.
      */
     public boolean usesConnectionTable(int poolId) {
-        return connectionTag().isPresent() && !isInReleasedHandover(poolId);
+        return connectionTag().isPresent()
+                && generation(poolId)
+                        .filter(current -> current.handoverFrom() > 0)
+                        .isEmpty();
     }
 
-    /** Returns true if a handover of either kind is running in the pool. */
+    /** Returns true if a handover is running in the pool. */
     public boolean isInHandover(int poolId) {
-        return handovers.pools().containsKey(poolId) || isInReleasedHandover(poolId);
-    }
-
-    /** Returns the IDs of the pools in which a handover of the released flows is running. */
-    public List<Integer> poolsInReleasedHandover() {
-        return IN_RELEASED_HANDOVER.ids(history);
-    }
-
-    private boolean isInReleasedHandover(int poolId) {
-        return generation(poolId).filter(current -> current.handoverFrom() > 0).isPresent();
+        return handovers.pools().containsKey(poolId);
     }
 
     /** Returns the deleted members that keep their connections in a pool's {@link PoolHandover}, by ID. */

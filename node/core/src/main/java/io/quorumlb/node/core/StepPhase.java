@@ -7,7 +7,6 @@ import io.quorumlb.node.core.gateway.GatewayAssignment;
 import io.quorumlb.node.core.gateway.PeerPathProbe;
 import io.quorumlb.node.core.gateway.VipClaims;
 import io.quorumlb.node.core.gossip.GossipExchange;
-import io.quorumlb.node.core.health.MaintenanceWithdrawal;
 import io.quorumlb.node.core.health.ProbeScheduler;
 import io.quorumlb.node.core.health.ServiceReadiness;
 import io.quorumlb.node.core.install.FlowReconciler;
@@ -18,7 +17,6 @@ import io.quorumlb.node.core.install.TableCompleteness;
 import io.quorumlb.node.core.leader.ConnectionTagChoice;
 import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
 import io.quorumlb.node.core.leader.GenerationProposer;
-import io.quorumlb.node.core.leader.HandoverEnds;
 import io.quorumlb.node.core.leader.LeaderStepDown;
 import io.quorumlb.node.core.leader.ListenerMoves;
 import io.quorumlb.node.core.leader.MembershipChanges;
@@ -79,7 +77,6 @@ enum StepPhase {
             new Task("planning", GenerationProposer::tick),
             new Task("pool upgrade", PoolUpgrades::tick),
             new Task("tracking", TrackingEnds::tick),
-            new Task("handover", HandoverEnds::tick),
             new Task("service grants", ServiceGrants::tick),
             new Task("feature level", FeatureLevelUpgrade::tick),
             new Task("connection tag", ConnectionTagChoice::tick),
@@ -106,14 +103,13 @@ enum StepPhase {
 
     /**
      * Attracts or diverts traffic. It follows {@link #PROGRAM}, because a node advertises gateways and routes only for
-     * verified flows. Maintenance sets the withdrawal time that the route announcement acts on.
+     * verified flows.
      */
     ANNOUNCE(
             new Task("VIP verification", VipVerification::tick),
             new Task("gateway announcement", GatewayArp::tick),
             new Task("address conflict detection", AddressConflicts::tick),
             new Task("VIP claims", VipClaims::tick),
-            new Task("maintenance", MaintenanceWithdrawal::tick),
             new Task("route announcement", RouteAnnouncement::tick)),
 
     /**

@@ -1,12 +1,18 @@
 package io.quorumlb.node.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.pool.PoolGeneration;
-import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.PoolHandover;
+import io.quorumlb.net.Protocol;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,11 +37,27 @@ class ColdStartTest {
         }
     }
 
+    private void start() {
+        ClusterFixture.configure(cluster.log);
+        cluster.log.operator(new Command.CreateListener(
+                "web", TestObjects.listener(0, "dns", ClusterFixture.VIP, Protocol.UDP, 53, ClusterFixture.WEB)));
+        cluster.log.operator(new Command.SetFeatureLevel(FeatureLevel.known()));
+        cluster.log.operator(new Command.SetConnectionTag(42));
+        cluster.log.elect(ClusterFixture.N1);
+    }
+
+    private Optional<PoolHandover> handover() {
+        return cluster.log.state().handovers().pools().find(ClusterFixture.WEB);
+    }
+
+    private boolean handsUdpOver() {
+        return !handover().orElseThrow().learning().isEmpty();
+    }
+
     private void startWithOneMember() {
         stopAllMembers();
         cluster.answers(1, true);
-        ClusterFixture.configure(cluster.log);
-        cluster.log.elect(ClusterFixture.N1);
+        start();
         awaitServing(1);
     }
 
@@ -51,11 +73,10 @@ class ColdStartTest {
     void initialResultsBeginNoHandoverButTheNextChangeDoes() {
         startWithOneMember();
         startOtherMembers();
-        assertEquals(0, current().handoverFrom());
+        assertEquals(Optional.empty(), handover());
         cluster.admin("be1", AdminState.DRAINED);
         awaitServing(3);
-        assertTrue(current().handoverFrom() > 0);
-        assertEquals(Remembered.NOTHING, current().remembered());
+        assertTrue(handsUdpOver());
     }
 
     @Test
@@ -64,8 +85,7 @@ class ColdStartTest {
         cluster.run(Duration.ofSeconds(10));
         cluster.answers(2, true);
         awaitServing(2);
-        assertTrue(current().handoverFrom() > 0);
-        assertEquals(Remembered.NOTHING, current().remembered());
+        assertTrue(handsUdpOver());
     }
 
     @Test
@@ -75,21 +95,18 @@ class ColdStartTest {
         awaitServing(2);
         cluster.admin("be1", AdminState.DRAINED);
         awaitServing(1);
-        assertTrue(current().handoverFrom() > 0);
-        assertEquals(Remembered.NOTHING, current().remembered());
+        assertTrue(handsUdpOver());
     }
 
     @Test
     void afterAnOutageUdpSpreadsAndTcpIsHandedOver() {
-        ClusterFixture.configure(cluster.log);
-        cluster.log.elect(ClusterFixture.N1);
+        start();
         awaitServing(4);
         stopAllMembers();
         awaitServing(0);
         cluster.answers(1, true);
         awaitServing(1);
         startOtherMembers();
-        assertTrue(current().handoverFrom() > 0);
-        assertEquals(Remembered.DATAGRAMS, current().remembered());
+        assertFalse(handsUdpOver());
     }
 }

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
@@ -24,14 +25,18 @@ import org.junit.jupiter.api.Test;
 class DeletedWhileServingTest {
     private static final Duration SETTLED = Duration.ofSeconds(4);
 
-    private final SimCluster cluster = SimCluster.converged();
+    private final SimCluster cluster = SimCluster.tracking();
 
     /** Returns the members that the switch sends packets to. */
     private SortedSet<Integer> reached() {
         SortedSet<Integer> members = new TreeSet<>();
         for (FlowKey key : cluster.node(ClusterFixture.N2).ovs.flows.keySet()) {
             if (key.table() == PipelineTable.MEMBER.id()) {
-                key.match().term(Field.REG2).map(Match.Term::value).ifPresent(member -> members.add(member.intValue()));
+                key.match()
+                        .term(Field.REG2)
+                        .map(Match.Term::value)
+                        .filter(member -> member != SlotTable.NO_OWNER)
+                        .ifPresent(member -> members.add(member.intValue()));
             }
         }
         return members;
@@ -60,7 +65,7 @@ class DeletedWhileServingTest {
     }
 
     private boolean inHandover() {
-        return cluster.log.state().generation(ClusterFixture.WEB).orElseThrow().handoverFrom() > 0;
+        return cluster.log.state().isInHandover(ClusterFixture.WEB);
     }
 
     private void delete(String member) {

@@ -53,22 +53,37 @@ class FeatureLevelUpgradeTest {
     }
 
     @Test
-    void anOldNodeHoldsTheLevelAlsoWhenItIsSilent() {
+    void newClusterStartsAtTheHighestLevelWithoutItsLastNode() {
+        cluster.node(ClusterFixture.N3).frozen = true;
+        cluster.log.elect(ClusterFixture.N1);
+        cluster.until(() -> committed() > 0, SOON);
+        assertEquals(FeatureLevel.known(), committed());
+    }
+
+    @Test
+    void oldNodeHoldsTheLevelAlsoWhenItIsSilent() {
+        ClusterFixture.configure(cluster.log);
         restart(0);
         cluster.log.elect(ClusterFixture.N1);
-        cluster.run(MINUTE);
-        assertEquals("node n3 supports only level 0", heldBy(1));
+        cluster.run(SOON);
+        assertEquals(
+                "node n3 supports only level 0; " + FeatureLevel.UNSUPPORTED_UPGRADE,
+                FeatureLevelUpgrade.heldBy(cluster.node(ClusterFixture.N1).state(), cluster.now()));
         cluster.node(ClusterFixture.N3).frozen = true;
         cluster.run(MINUTE);
         assertTrue(heldBy(1).startsWith("node n3 unreachable for "), () -> heldBy(1));
         assertEquals(List.of(), raises());
 
-        restart(1);
-        cluster.until(() -> committed() == 1, SOON);
+        restart(FeatureLevel.PREVIOUS_RELEASE);
+        cluster.until(() -> committed() == FeatureLevel.PREVIOUS_RELEASE, SOON);
+        assertEquals(
+                "node n3 supports only level 2",
+                FeatureLevelUpgrade.heldBy(cluster.node(ClusterFixture.N1).state(), cluster.now()));
     }
 
     @Test
     void aSilentNodeHoldsTheLevelAndDoesNotLowerIt() {
+        ClusterFixture.configure(cluster.log);
         cluster.featureLevels.put(ClusterFixture.N1, 3);
         cluster.featureLevels.put(ClusterFixture.N2, 2);
         cluster.featureLevels.put(ClusterFixture.N3, 2);

@@ -113,8 +113,7 @@ class FlowReconcilerTest {
         cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), SECOND);
         assertEquals(1, changes(n2));
         var delta = n2.wanted(NodeEffect.ChangeSwitch.class).getFirst().delta();
-        assertEquals(
-                264 + 1 + 14, delta.size(), "the moved slots, the marker, and what keeps and counts their connections");
+        assertEquals(264 + 1, delta.size(), "the moved slots and the marker");
         assertEquals(List.of(), delta.delete());
     }
 

@@ -10,9 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Command.Service;
-import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.node.core.query.RemainingNodes;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.NodeHealth;
@@ -109,26 +107,6 @@ class MaintenanceTest {
         cluster.node(N3).ovs.reachable = true;
         cluster.until(() -> announced(N3), Duration.ofSeconds(5));
         assertTrue(cluster.verified(ClusterFixture.FOUR_UP, N3));
-    }
-
-    /** Where slots have just moved, connections that come from elsewhere must find their members. */
-    @Test
-    void peersAreReadyBeforeTheRoutesAreWithdrawn() {
-        cluster.admin("be1", AdminState.DRAINED);
-        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, N1, N2, N3), SOON);
-        set(N2, Service.OUT);
-        cluster.until(
-                () -> {
-                    boolean ready = cluster.log
-                                    .state()
-                                    .generation(ClusterFixture.WEB)
-                                    .orElseThrow()
-                                    .remembered()
-                            == Remembered.EVERYTHING;
-                    assertTrue(ready || announced(N2), "its routes went first");
-                    return ready && !announced(N2);
-                },
-                Duration.ofSeconds(5));
     }
 
     @Test

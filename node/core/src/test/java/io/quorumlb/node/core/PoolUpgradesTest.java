@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class PoolUpgradesTest {
     private static final Duration SOON = Duration.ofSeconds(4);
 
-    private final SimCluster cluster = SimCluster.converged();
+    private final SimCluster cluster = SimCluster.tracking();
 
     private Pool pool() {
         return cluster.log.state().model().pool("web").orElseThrow();
@@ -40,7 +40,7 @@ class PoolUpgradesTest {
     private void untilUpgraded() {
         cluster.until(() -> current().slots() == 4096, SOON);
         assertEquals(HashAlgoVersion.V2, current().algorithm());
-        assertTrue(current().handoverFrom() > 0, "connections stay");
+        assertTrue(cluster.log.state().isInHandover(ClusterFixture.WEB), "connections stay");
         String digest = current().expected().toString();
         cluster.until(() -> cluster.verified(digest, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3), SOON);
         assertEquals(Optional.empty(), pool().upgrade());

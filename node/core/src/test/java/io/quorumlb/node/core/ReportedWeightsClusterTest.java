@@ -45,7 +45,7 @@ class ReportedWeightsClusterTest {
     /** One probe interval and a commit. */
     private static final Duration PROMPT = Duration.ofSeconds(2);
 
-    private final SimCluster cluster = SimCluster.converged();
+    private final SimCluster cluster = SimCluster.tracking();
 
     @BeforeEach
     void configure() {

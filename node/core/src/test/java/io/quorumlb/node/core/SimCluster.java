@@ -17,6 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /** The fixture's nodes on one virtual clock. */
 final class SimCluster {
@@ -40,6 +41,9 @@ final class SimCluster {
     private MonotonicTime now = new MonotonicTime(7_000_000_000L);
     private long incarnation;
 
+    /** Changes the settings of the nodes that start. */
+    UnaryOperator<NodeSettings> customize = UnaryOperator.identity();
+
     private SimCluster(FakeLog log) {
         this.log = log;
     }
@@ -54,6 +58,14 @@ final class SimCluster {
     /** Returns the configured site with all members up, converged, led by n1; effects so far are forgotten. */
     static SimCluster converged() {
         return CONVERGED.copy();
+    }
+
+    /** Returns the converged site with the connection table turned on. */
+    static SimCluster tracking() {
+        SimCluster cluster = converged();
+        cluster.log.operator(new Command.SetConnectionTag(42));
+        cluster.run(Duration.ofSeconds(1));
+        return cluster;
     }
 
     /** Returns a cluster of its own that is as far, for tests that share a long beginning. */
@@ -84,8 +96,9 @@ final class SimCluster {
         NodeSettings settings = ClusterFixture.settings(id, incarnation)
                 .withMembership(ClusterMembership.configured(ClusterFixture.controlAddresses()))
                 .withDisk(disks.getOrDefault(id, ""));
+
         int level = featureLevels.getOrDefault(id, settings.featureLevel());
-        connect(new NodeDriver(settings.withFeatureLevel(level), ovs, log, now));
+        connect(new NodeDriver(customize.apply(settings).withFeatureLevel(level), ovs, log, now));
     }
 
     private void connect(NodeDriver driver) {

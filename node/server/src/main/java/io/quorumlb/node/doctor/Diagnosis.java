@@ -1,6 +1,7 @@
 package io.quorumlb.node.doctor;
 
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.maglev.Digest;
@@ -208,10 +209,16 @@ public final class Diagnosis {
                 }
             });
         }
+
         addIfMixed(
                 FindingCode.MIXED_VERSIONS,
                 "nodes support different feature levels, so features above the lowest level are rejected",
                 levels);
+        if (levels.size() > 1
+                && levels.keySet().stream()
+                        .anyMatch(level -> Integer.parseInt(level) < FeatureLevel.PREVIOUS_RELEASE)) {
+            add("", FindingCode.MIXED_VERSIONS, FeatureLevel.UNSUPPORTED_UPGRADE);
+        }
         addIfMixed(FindingCode.MIXED_SWITCHES, "nodes run different Open vSwitch versions", switches);
         addIfMixed(FindingCode.MIXED_SLOTS, "the nodes' switches have different flow table hash fingerprints", tables);
         addIfMixed(FindingCode.MIXED_SLOTS, "the nodes' switches have different datapath hash fingerprints", datapaths);

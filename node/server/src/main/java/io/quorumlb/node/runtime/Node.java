@@ -5,7 +5,6 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.LogFault;
 import io.quorumlb.consensus.log.ReplicatedLog;
-import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.consensus.raft.ClusterBootstrap;
 import io.quorumlb.consensus.raft.RaftSettings;
@@ -491,10 +490,9 @@ public final class Node {
         }
     }
 
-    /** The leader commits the first feature level when all nodes have started. */
+    /** The leader commits the membership when all nodes have started. */
     private boolean isInstalling() {
-        ClusterState cluster = controller.state().cluster();
-        return cluster.featureLevel() == 0 && cluster.revision() == 0;
+        return controller.state().cluster().nodes().members().isEmpty();
     }
 
     private void onLogEvent(LogEvent event) {

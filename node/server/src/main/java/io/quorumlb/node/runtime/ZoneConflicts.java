@@ -24,7 +24,7 @@ final class ZoneConflicts {
     static List<String> find(OvsBridge bridge, NodeConfiguration.Dataplane dataplane, ClusterState cluster)
             throws IOException {
         ConntrackZones ownZones = dataplane.conntrackZones();
-        // Without a range, only the flows of feature level 1 need the low zones, which OVN uses too.
+        // Without a range, only a release of feature level 1 has used the low zones, which OVN uses too.
         ConntrackZones used = ownZones instanceof ConntrackZones.ByPoolId
                         && cluster.handovers().tag() != 0
                 ? new ConntrackZones.Range(ConntrackZones.ZONE_MAX - TOP_ZONES + 1, ConntrackZones.ZONE_MAX)

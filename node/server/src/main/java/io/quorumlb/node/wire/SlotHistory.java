@@ -1,7 +1,6 @@
 package io.quorumlb.node.wire;
 
 import io.quorumlb.consensus.pool.PoolGeneration;
-import io.quorumlb.consensus.pool.PreviousOwners;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.proto.v1.GetPoolSlotsResponse;
 import io.quorumlb.proto.v1.SlotChange;
@@ -16,14 +15,12 @@ public final class SlotHistory {
     private SlotHistory() {}
 
     /**
-     * Adds the earlier owners to the response.
+     * Adds the owners before the last change to the response.
      *
      * @param generations the pool's generations, oldest first; empty before the first
      */
     public static void add(GetPoolSlotsResponse.Builder response, List<PoolGeneration> generations) {
-        if (generations.isEmpty()) {
-            return;
-        }
+
         for (int last = generations.size() - 1; last > 0; last--) {
             PoolGeneration before = generations.get(last - 1);
             PoolGeneration after = generations.get(last);
@@ -36,9 +33,6 @@ public final class SlotHistory {
                 break;
             }
         }
-        PreviousOwners.of(generations)
-                .table()
-                .ifPresent(previousOwners -> response.addAllElders(owners(previousOwners)));
     }
 
     /** Adds the previous owners in the connection table, which may have more slots than the response has owners. */

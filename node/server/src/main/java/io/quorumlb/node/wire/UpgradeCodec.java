@@ -21,7 +21,6 @@ import java.util.TreeSet;
 
 /** Describes the effect of a different algorithm or slot count on a pool. */
 public final class UpgradeCodec {
-    private static final int PERCENT = 100;
 
     private UpgradeCodec() {}
 
@@ -48,7 +47,6 @@ public final class UpgradeCodec {
                 .setWhole(plan.resolution())
                 .setMoved(plan.movement().moved())
                 .setKept(sum(plan.kept()))
-                .setBroken(plan.brokenSlots())
                 .addAllMembers(members(plan, after))
                 .setRowsBefore(flowsPerSlot * plan.before().slots())
                 .setRows(flowsPerSlot * plan.after().slots())
@@ -84,7 +82,6 @@ public final class UpgradeCodec {
         SortedMap<Integer, Integer> after = plan.after().slotsByMember();
         SortedSet<Integer> ids = new TreeSet<>(before.keySet());
         ids.addAll(after.keySet());
-        ids.addAll(plan.broken().keySet());
         return ids.stream()
                 .map(id -> {
                     Movement.Share share = plan.movement().of(id);
@@ -96,26 +93,9 @@ public final class UpgradeCodec {
                             .setGained(share.gained())
                             .setLost(share.lost())
                             .setKept(plan.kept().getOrDefault(id, 0))
-                            .setBroken(plan.broken().getOrDefault(id, 0))
                             .build();
                 })
                 .sorted(Comparator.comparing(UpgradedMember::getMember))
                 .toList();
-    }
-
-    /** Returns a message with the share of connections that would break and the command that forces the upgrade. */
-    public static String breakageMessage(String pool, PoolUpgradePlan plan) {
-        String algorithm = plan.getAlgorithm() == plan.getAlgorithmBefore()
-                ? ""
-                : " --algorithm " + plan.getAlgorithm().getNumber();
-        return "%d slots instead of %d break about %d %% of the connections of pool '%s': run 'lbctl pool upgrade %s --slots %d%s --yes' to proceed anyway"
-                .formatted(
-                        plan.getSlots(),
-                        plan.getSlotsBefore(),
-                        Math.max(1, Math.round((double) PERCENT * plan.getBroken() / plan.getWhole())),
-                        pool,
-                        pool,
-                        plan.getSlots(),
-                        algorithm);
     }
 }

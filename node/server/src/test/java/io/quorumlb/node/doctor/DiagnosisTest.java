@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.maglev.Digest;
@@ -192,7 +193,8 @@ class DiagnosisTest {
         levels.put(N3, 0);
         assertEquals(
                 List.of(
-                        " mixed-versions: nodes support different feature levels, so features above the lowest level are rejected: 0 on n3, 1 on n1 and n2"),
+                        " mixed-versions: nodes support different feature levels, so features above the lowest level are rejected: 0 on n3, 1 on n1 and n2",
+                        " mixed-versions: " + FeatureLevel.UNSUPPORTED_UPGRADE),
                 found());
     }
 

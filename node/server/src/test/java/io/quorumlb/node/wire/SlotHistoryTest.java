@@ -28,7 +28,7 @@ class SlotHistoryTest {
     private final List<PoolGeneration> generations = new ArrayList<>();
 
     /** Adds a generation of two members, of which the first is drained or not. */
-    private SlotTable next(String reason, AdminState first, long handoverFrom) {
+    private SlotTable next(String reason, AdminState first) {
         List<TableMember> members = List.of(
                 new TableMember(1, MemberKey.parse("10.20.0.1:80"), 1, first == AdminState.ENABLED ? 1 : 0),
                 new TableMember(2, MemberKey.parse("10.20.0.2:80"), 1, 1));
@@ -49,7 +49,7 @@ class SlotHistoryTest {
                 GenerationCause.CONFIGURATION,
                 List.of(),
                 new PoolSettings(settings),
-                handoverFrom,
+                0,
                 Remembered.NOTHING,
                 1_000 * number,
                 Retention.NONE,
@@ -82,26 +82,19 @@ class SlotHistoryTest {
     @Test
     void noChangeIsShownBeforeTheFirst() {
         assertEquals(GetPoolSlotsResponse.getDefaultInstance(), said());
-        next("first", AdminState.ENABLED, 0);
+        next("first", AdminState.ENABLED);
         assertFalse(said().hasLastChange());
     }
 
     @Test
     void theLastChangeIsTheLastThatMovedSlots() {
-        SlotTable before = next("first", AdminState.ENABLED, 0);
-        next("drain", AdminState.DRAINED, 0);
-        next("the same table", AdminState.DRAINED, 0);
+        SlotTable before = next("first", AdminState.ENABLED);
+        next("drain", AdminState.DRAINED);
+        next("the same table", AdminState.DRAINED);
         assertEquals("drain", said().getLastChange().getReason());
         assertEquals(2, said().getLastChange().getGeneration());
         assertEquals(2_000, said().getLastChange().getCommittedMillis());
         assertEquals(owners(before), said().getLastChange().getOwnersBeforeList());
         assertEquals(List.of(), said().getEldersList());
-    }
-
-    @Test
-    void whileConnectionsAreHandedOverTheirMembersAreNamed() {
-        SlotTable before = next("first", AdminState.ENABLED, 0);
-        next("drain", AdminState.DRAINED, 1);
-        assertEquals(owners(before).stream().map(owner -> owner == 1 ? 1 : 0).toList(), said().getEldersList());
     }
 }

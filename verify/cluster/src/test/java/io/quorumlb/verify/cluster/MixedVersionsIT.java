@@ -18,8 +18,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * A cluster of a released version is upgraded node by node. The last released node takes part in everything, and no entry that it
- * does not know reaches the Raft log.
+ * Upgrades labs of released versions. In a rolling upgrade the last released node takes part in everything, and no entry
+ * that it does not know reaches the Raft log.
  */
 @ClusterTest
 @Tag("long")
@@ -31,28 +31,37 @@ final class MixedVersionsIT {
     private static final String IMAGE_OLD = "quorumlb/node-released";
     private static final String IMAGE_NEW = "quorumlb/node";
 
+    private static final int RELEASED_LEVEL = 2;
+    private static final int STOP_SECONDS = 10;
+
     private static final Duration REPLACED = Duration.ofMinutes(2);
     private static final Duration WRITE = Duration.ofSeconds(10);
     private static final Duration DETECTION = Duration.ofSeconds(20);
     private static final Duration ELECTED = Duration.ofMinutes(2);
 
+    /** The first release had no TLS between nodes, so the test then enables it node by node. */
     @Test
-    void upgradesFromTheLastRelease(Lab lab) {
-        upgradeFrom(lab, "b1ed9f01", 2, List.of("require"));
-    }
-
-    /** The first release had no TLS between nodes, so the upgrade also enables it. */
-    @Test
-    void upgradesFromTheFirstRelease(Lab lab) {
-        upgradeFrom(lab, "2f01b72", 0, List.of("accept", "speak", "require"));
-    }
-
-    /** Each node takes the values of {@code peers.tls} one after the other. */
-    private static void upgradeFrom(Lab lab, String commit, int level, List<String> tlsSteps) {
-        LabScript.run("verify/release/released-image", commit);
+    void upgradesFromTheFirstReleaseWithAllNodesStopped(Lab lab) {
+        LabScript.run("verify/release/released-image", "2f01b72");
         try {
             lab.recreate("released");
-            NEW.forEach(node -> upgrade(lab, node, tlsSteps.getFirst()));
+            Lab.NODES.forEach(node -> lab.container(node).stop(STOP_SECONDS));
+            Lab.NODES.forEach(node -> lab.replace(node, "accept"));
+            lab.awaitConverged(Lab.ALL, REPLACED);
+            Lab.NODES.forEach(node -> upgrade(lab, node, "speak"));
+        } finally {
+            Lab.NODES.forEach(node -> upgrade(lab, node, "require"));
+        }
+        awaitLevelAbove(lab, RELEASED_LEVEL);
+        writesThroughBoth(lab);
+    }
+
+    @Test
+    void upgradesFromTheLastRelease(Lab lab) {
+        LabScript.run("verify/release/released-image", "b1ed9f01");
+        try {
+            lab.recreate("released");
+            NEW.forEach(node -> upgrade(lab, node, "require"));
             assertEquals(IMAGE_OLD, lab.container(OLD).image());
             // Both images have the lab's scripts under the current and the released path.
             Lab.NODES.forEach(node -> lab.container(node).run("test", "/opt/lab/healthy", "-ef", "/opt/site/healthy"));
@@ -67,13 +76,18 @@ final class MixedVersionsIT {
 
             NEW.forEach(node -> {
                 GetClusterStatusResponse status = lab.api(node).status();
-                assertEquals(level, status.getFeatureLevel(), status.toString());
+                assertEquals(RELEASED_LEVEL, status.getFeatureLevel(), status.toString());
                 assertTrue(status.getFeatureLevelHeldBy().startsWith("node " + OLD), status.getFeatureLevelHeldBy());
             });
         } finally {
             lab.heal();
-            tlsSteps.forEach(tls -> Lab.NODES.forEach(node -> upgrade(lab, node, tls)));
+            Lab.NODES.forEach(node -> upgrade(lab, node, "require"));
         }
+        awaitLevelAbove(lab, RELEASED_LEVEL);
+        writesThroughBoth(lab);
+    }
+
+    private static void awaitLevelAbove(Lab lab, int level) {
         PollTimer.start().until("a higher feature level", REPLACED, () -> {
             GetClusterStatusResponse status = lab.api(OLD).status();
             int known = NodeApi.reportOf(status, OLD).getFeatureLevel();
@@ -82,7 +96,6 @@ final class MixedVersionsIT {
                     : Optional.of(
                             "%d, held by '%s'".formatted(status.getFeatureLevel(), status.getFeatureLevelHeldBy()));
         });
-        writesThroughBoth(lab);
     }
 
     private static void upgrade(Lab lab, String node, String peerTls) {

@@ -4,30 +4,41 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Derives the paths on which the switch exchanges copies of connections. They follow from the committed links, so a
  * restarted controller finds the same flows.
  */
 public final class ReplicationPaths {
+    /** Without senders the switch accepts only the copies of its own controller, so the tag need not be secret. */
+    private static final Replication LOCAL_ONLY = new Replication(0, List.of(), List.of(), false);
+
     private ReplicationPaths() {}
 
-    /** Returns the desired replication; empty while the cluster uses the released flows. */
-    static Optional<Replication> desired(StepContext step, SortedMap<String, SegmentPort> ports) {
+    /**
+     * Returns the desired replication. Until the cluster has a tag, the switch has a connection table only if the
+     * listeners need one, and exchanges no copies.
+     */
+    static Optional<Replication> desired(
+            StepContext step, SortedMap<String, SegmentPort> ports, List<ServedListener> listeners) {
         ClusterState cluster = step.log.cluster();
         if (cluster.connectionTag().isEmpty()) {
-            return Optional.empty();
+            return Optional.of(LOCAL_ONLY).filter(_ -> cluster.featureLevel() > 0 && mayNeedTable(listeners));
         }
         List<Segment> segments = byPreference(cluster.model());
         List<Replication.Peer> receivers = new ArrayList<>();
@@ -51,6 +62,21 @@ public final class ReplicationPaths {
                                 .view()
                                 .filter(NetworkView::conntrackCrowded)
                                 .isPresent()));
+    }
+
+    /** Returns true if a listener remembers its UDP flows, or two can share a member port. Level 0 has neither. */
+    private static boolean mayNeedTable(List<ServedListener> listeners) {
+        SortedSet<Integer> tcp = new TreeSet<>();
+        SortedSet<Integer> udp = new TreeSet<>();
+        for (ServedListener listener : listeners) {
+            SortedSet<Integer> reached = listener.traffic().transport().equals(Optional.of(Protocol.UDP)) ? udp : tcp;
+            if (listener.remembered()
+                    || !reached.add(listener.poolId())
+                    || listener.fallback().filter(pool -> !reached.add(pool)).isPresent()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns a port on which this node exchanges copies and whose link is down; empty if there is none. */

@@ -160,7 +160,7 @@ public final class RouteAnnouncement {
     }
 
     private static void decide(StepContext step) {
-        boolean withdrawDue = maintenanceWithdrawDue(step);
+
         var inputs = DecisionInputs.of(
                 step.settings,
                 step.log.cluster(),
@@ -172,24 +172,16 @@ public final class RouteAnnouncement {
                 step.datapath.verified(),
                 step.datapath.quarantine(),
                 step.announcement.desired(),
-                step.datapath.table().filling(),
-                withdrawDue);
+                step.datapath.table().filling());
         if (!inputs.isSameAs(step.announcement.decisionInputs())) {
-            decide(step, withdrawDue);
+            decideRoutes(step);
             observe(step);
             step.announcement = step.announcement.withDecisionInputs(inputs);
         }
     }
 
-    private static boolean maintenanceWithdrawDue(StepContext step) {
-        return step.announcement
-                .maintenanceWithdrawAt()
-                .filter(step.now::reached)
-                .isPresent();
-    }
-
-    private static void decide(StepContext step, boolean withdrawDue) {
-        Optional<String> withdrawReason = withdrawReason(step, withdrawDue);
+    private static void decideRoutes(StepContext step) {
+        Optional<String> withdrawReason = withdrawReason(step);
         if (withdrawReason.isPresent()) {
             setOwned(step, stillAnswered(step));
             setDesired(step, Desired.WITHDRAW, new TreeSet<>(), withdrawReason.get());
@@ -382,7 +374,7 @@ public final class RouteAnnouncement {
     }
 
     /** Returns the reason why this node must not receive traffic; empty if there is none. */
-    private static Optional<String> withdrawReason(StepContext step, boolean withdrawDue) {
+    private static Optional<String> withdrawReason(StepContext step) {
         if (step.log.caughtUp() && !step.settings.nodes().contains(step.settings.self())) {
             return Optional.of("this node was removed from the cluster");
         }
@@ -392,7 +384,7 @@ public final class RouteAnnouncement {
             return out.map(reason -> "out of service: " + reason);
         }
         Optional<Maintenance> maintenance = step.log.cluster().nodes().maintenance(step.settings.self());
-        if (maintenance.isPresent() && step.log.caughtUp() && withdrawDue) {
+        if (maintenance.isPresent() && step.log.caughtUp()) {
             return maintenance.map(Maintenance::describe);
         }
         return forwardingFault(step);

@@ -86,8 +86,7 @@ public final class SwitchIntents {
             } else if (generation.isPresent()) {
                 try {
                     BuiltTable table = old.filter(known -> known.generation().equals(generation.get()))
-                            .orElseGet(() ->
-                                    BuiltTable.of(step.log.cluster().history().getOrDefault(poolId, List.of())))
+                            .orElseGet(() -> BuiltTable.of(generation.get()))
                             .withUpgrade(pool.upgrade())
                             .withDeleted(step.log.cluster());
                     Optional<ServedPool> before = Optional.ofNullable(serving.get(poolId));
@@ -265,7 +264,7 @@ public final class SwitchIntents {
                 step.datapath.parts().fragments(),
                 VipProbePaths.desired(step, snapshot, segments),
                 TunnelIntents.desired(step, snapshot, segments),
-                ReplicationPaths.desired(step, segments),
+                ReplicationPaths.desired(step, segments, listeners),
                 LinkIntents.desired(step, snapshot, nextHops)));
     }
 

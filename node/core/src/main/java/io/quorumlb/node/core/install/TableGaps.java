@@ -137,7 +137,7 @@ final class TableGaps {
             open(step, Kind.CERTAIN, "its switch started empty");
         } else if (!step.datapath.table().receiving()) {
             // During an upgrade the other tables have only just begun too.
-            open(step, Kind.TOLERATED, "its switch had the flows of feature level 1");
+            open(step, Kind.TOLERATED, "its switch had flows without a connection table");
         } else if (isJoining(step)) {
             // The switch of a removed node keeps its flows, but gets no copies.
             open(step, Kind.CERTAIN, "it is joining the cluster");

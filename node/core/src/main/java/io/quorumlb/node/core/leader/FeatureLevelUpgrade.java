@@ -2,6 +2,8 @@ package io.quorumlb.node.core.leader;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
@@ -16,7 +18,8 @@ import java.util.stream.Collectors;
 
 /**
  * Raises the feature level, on the leader, to the lowest level that any node supports, including nodes out of service.
- * An unreachable node blocks the upgrade, because it may return with its old version.
+ * An unreachable node blocks the upgrade, because it may return with its old version. A new cluster does not wait
+ * for such a node, because it has no old version.
  */
 public final class FeatureLevelUpgrade {
     /** A proposal that is not applied within this time is repeated. */
@@ -31,8 +34,9 @@ public final class FeatureLevelUpgrade {
             return;
         }
         NodeState state = step.state();
+        int unreachable = isNew(step.log.cluster()) ? step.settings.featureLevel() : 0;
         int least = step.settings.nodes().stream()
-                .mapToInt(node -> supportedLevel(state, node, step.now).orElse(0))
+                .mapToInt(node -> supportedLevel(state, node, step.now).orElse(unreachable))
                 .min()
                 .orElse(0);
         boolean rises = least > step.log.cluster().featureLevel();
@@ -47,6 +51,10 @@ public final class FeatureLevelUpgrade {
         }
     }
 
+    private static boolean isNew(ClusterState cluster) {
+        return cluster.featureLevel() == 0 && cluster.revision() == 0;
+    }
+
     /** Returns the highest level that a node supports; empty if it is unreachable. */
     private static OptionalInt supportedLevel(NodeState state, NodeId node, MonotonicTime now) {
         if (node.equals(state.settings().self())) {
@@ -58,12 +66,6 @@ public final class FeatureLevelUpgrade {
                 .orElse(OptionalInt.empty());
     }
 
-    /** Returns true if a reachable node runs a version that predates feature levels. */
-    static boolean hasLevelZeroNode(NodeState state, MonotonicTime now) {
-        return state.settings().nodes().stream()
-                .anyMatch(node -> supportedLevel(state, node, now).equals(OptionalInt.of(0)));
-    }
-
     /** Returns a description of the nodes that block a feature level; empty if none does. */
     public static String blockers(NodeState state, int level, MonotonicTime now) {
         if (state.cluster().featureLevel() >= level) {
@@ -73,6 +75,15 @@ public final class FeatureLevelUpgrade {
                 .filter(node -> supportedLevel(state, node, now).orElse(0) < level)
                 .map(node -> blockers(ClusterViews.view(state, node, now)))
                 .collect(Collectors.joining(", "));
+    }
+
+    /** Returns the nodes that block this node's own level, and the next step if one is too old to run beside it. */
+    public static String heldBy(NodeState state, MonotonicTime now) {
+        String nodes = blockers(state, state.settings().featureLevel(), now);
+        boolean tooOld = state.settings().nodes().stream()
+                .flatMapToInt(node -> supportedLevel(state, node, now).stream())
+                .anyMatch(supported -> supported < FeatureLevel.PREVIOUS_RELEASE);
+        return tooOld && !nodes.isEmpty() ? nodes + "; " + FeatureLevel.UNSUPPORTED_UPGRADE : nodes;
     }
 
     private static String blockers(NodeView node) {

@@ -164,7 +164,7 @@ public final class GenerationProposer {
         if (proposable(step, pool, planned) instanceof Plan.Commit commit && !isFirstAndEarly(step, commit)) {
             Command.CommitGeneration adjusted = duringStart(step, pool, commit.command());
             if (!ChangePreparation.isUrgent(step.log.cluster(), commit)
-                    && (HandoverEnds.endBeforeChange(step, pool) || !ChangePreparation.advance(step, pool, adjusted))) {
+                    && !ChangePreparation.advance(step, pool, adjusted)) {
                 return;
             }
             var command = adjusted.withEvidence(EvidenceCollector.collect(

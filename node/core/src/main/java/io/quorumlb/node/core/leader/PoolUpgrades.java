@@ -6,6 +6,7 @@ import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolUpgrade;
+import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.plan.UpgradePlan;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.Digest;
@@ -36,7 +37,7 @@ public final class PoolUpgrades {
 
     private PoolUpgrades() {}
 
-    /** Shares its timer with {@link HandoverEnds}, which runs next and resets it. */
+    /** Shares its timer with {@link TrackingEnds}, which runs next and resets it. */
     public static void tick(StepContext step) {
         if (!(step.log.leadership() instanceof Leadership.Leading)
                 || !step.log.caughtUp()
@@ -58,7 +59,7 @@ public final class PoolUpgrades {
             step.emit(new NodeEffect.Propose(new Command.AdvanceClock(clock)));
             return;
         }
-        if (step.proposals.containsKey(pool.id()) || !HandoverEnds.isQuiescent(step, pool)) {
+        if (step.proposals.containsKey(pool.id()) || !isQuiescent(step, pool)) {
             return;
         }
         NodeState state = step.state();
@@ -68,7 +69,7 @@ public final class PoolUpgrades {
         }
         UpgradePlan plan = UpgradePlan.of(
                 state.cluster(),
-                state.cluster().history().getOrDefault(pool.id(), List.of()),
+                state.cluster().generation(pool.id()).orElseThrow(),
                 upgrade.algorithm(),
                 upgrade.slots());
         // Commits only the exact table that all nodes built.
@@ -76,8 +77,17 @@ public final class PoolUpgrades {
                         .allMatch(plan.command().expected()::equals)
                 && ChangePreparation.advance(step, pool, plan.command())) {
             GenerationProposer.propose(
-                    step, pool, plan.command(), plan.movement().moved(), plan.brokenSlots());
+                    step, pool, plan.command(), plan.movement().moved(), 0);
         }
+    }
+
+    /** A planned change goes first, and an upgrade must not use up a guard override, which lasts one generation. */
+    private static boolean isQuiescent(StepContext step, Pool pool) {
+        long current = step.log.cluster().generationNumber(pool.id());
+        return pool.override()
+                        .filter(override -> override.baseGeneration() == current)
+                        .isEmpty()
+                && !(GenerationProposer.plan(step.state(), pool, step.now) instanceof Plan.Commit);
     }
 
     /**

@@ -57,7 +57,6 @@ public final class SlotFunctionChoice {
     static boolean pending(StepContext step) {
         return !step.now.reached(step.log.leadershipSince().plus(FINGERPRINT_WAIT))
                 && isUndecided(step.log.cluster())
-                && !FeatureLevelUpgrade.hasLevelZeroNode(step.state(), step.now)
                 && (!HashFingerprint.allKnown(step.state())
                         || bestVerified(step).isPresent());
     }

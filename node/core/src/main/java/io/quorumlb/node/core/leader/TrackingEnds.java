@@ -33,16 +33,18 @@ public final class TrackingEnds {
     /** The switch of a silent controller may forward for this long, until its routes and addresses have moved. */
     private static final Duration FAILOVER_MAX = Duration.ofSeconds(30);
 
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+
     /** Per check, so that the switches' work stays in small parts. */
     private static final int GROUPS_MAX = 16;
 
     private TrackingEnds() {}
 
-    /** Shares its timer with {@link HandoverEnds}, which runs next and resets it. */
     public static void tick(StepContext step) {
         if (step.log.leadership() instanceof Leadership.Leading
                 && step.log.caughtUp()
                 && step.now.reached(step.leaderTasks.nextHandoverCheck())) {
+            step.leaderTasks = step.leaderTasks.withNextHandoverCheck(step.now.plus(PERIOD));
             endLearning(step);
             endHandovers(step);
         }

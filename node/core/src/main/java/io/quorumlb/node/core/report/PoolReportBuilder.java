@@ -20,15 +20,12 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /** Builds a node's report on one pool. A new input must also be tracked by {@link PoolReports}. */
 public final class PoolReportBuilder {
-    /** A connection that is idle for longer does not prolong a handover of the released flows. */
-    private static final Duration SILENCE = Duration.ofHours(1);
 
     private PoolReportBuilder() {}
 
@@ -59,19 +56,13 @@ public final class PoolReportBuilder {
                 state.planning().pool(pool.id()).holds(),
                 Optional.ofNullable(datapath.dump().installed().get(SlotSets.failOpen(pool.id()))),
                 built.flatMap(BuiltTable::upgradeTable).map(BuiltTable.UpgradeTable::digest),
-                hasOlderConnections(state, pool, now),
+                hasOlderConnections(state, pool),
                 datapath.handovers().installedRevision(pool.id()));
     }
 
-    private static boolean hasOlderConnections(NodeState state, Pool pool, MonotonicTime now) {
+    private static boolean hasOlderConnections(NodeState state, Pool pool) {
         PoolHandover handover = state.cluster().handovers().pools().get(pool.id());
-        if (handover != null) {
-            return !state.datapath().handovers().isQuiet(pool.id(), handover);
-        }
-        return state.cluster().isInHandover(pool.id())
-                && Optional.ofNullable(state.counters().olderActiveAt().get(pool.id()))
-                        .filter(activeAt -> now.since(activeAt).compareTo(SILENCE) >= 0)
-                        .isEmpty();
+        return handover != null && !state.datapath().handovers().isQuiet(pool.id(), handover);
     }
 
     private static InstallState installState(

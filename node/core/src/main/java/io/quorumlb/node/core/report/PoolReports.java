@@ -72,8 +72,7 @@ public final class PoolReports {
         }
         ids.addAll(EXCEPTIONAL.ids(published));
         ids.addAll(HELD.ids(state.planning().pools()));
-        // Their older connections expire with time.
-        ids.addAll(state.cluster().poolsInReleasedHandover());
+
         return ids;
     }
 

@@ -37,8 +37,7 @@ import java.util.stream.Stream;
  * @param identity distinguishes a recovered or restored cluster from its predecessor of the same name; empty if there
  *     was none
  * @param bgp true if the node announces routes through BIRD; without it the node serves only owned VIPs
- * @param tagProposal the random tag that this node proposes as the leader of a cluster without one; empty to keep the
- *     released flows
+ * @param tagProposal the random tag that this node proposes as the leader of a cluster without one; empty to propose none
  */
 @RecordBuilder
 public record NodeSettings(

@@ -41,8 +41,7 @@ public final class ClusterStatusHandler {
                 .setRevision(state.cluster().revision())
                 .setSlotFunction(WireEnums.SLOT_FUNCTION.toWire(state.cluster().slotFunction()))
                 .setFeatureLevel(state.cluster().featureLevel())
-                .setFeatureLevelHeldBy(
-                        FeatureLevelUpgrade.blockers(state, state.settings().featureLevel(), now));
+                .setFeatureLevelHeldBy(FeatureLevelUpgrade.heldBy(state, now));
         response.addAllVips(VipListing.all(state, now));
         view.nodes().forEach(node -> response.addNodes(toWire(state, node)));
         state.cluster().model().pools().values().forEach(pool -> response.addPools(toWire(state, pool)));

@@ -65,12 +65,7 @@ public final class MaintenanceHandler {
         NodeState state = watch.current();
         NodeId node = NodeNames.find("node", request.getNode(), state.settings().nodes());
         MemberCommands.requireReason(request.getReason());
-        Command command = command(state, node, request, origin);
-        List<String> warnings =
-                request.getMaintenance() ? VipMoveWarnings.ofMaintenance(state.cluster(), node) : List.of();
-        return WritePlan.of(
-                command,
-                SetNodeMaintenanceResponse.newBuilder().addAllWarnings(warnings).build());
+        return WritePlan.of(command(state, node, request, origin), SetNodeMaintenanceResponse.getDefaultInstance());
     }
 
     private Command command(NodeState state, NodeId node, SetNodeMaintenanceRequest request, Origin origin) {

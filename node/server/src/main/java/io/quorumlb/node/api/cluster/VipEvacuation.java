@@ -55,7 +55,7 @@ public final class VipEvacuation {
             }
         });
         SortedMap<IpAddress, NodeId> moves = plan.moves();
-        List<String> warnings = new ArrayList<>(VipMoveWarnings.ofMoves(state.cluster(), moves));
+        List<String> warnings = new ArrayList<>();
         if (!moves.isEmpty()) {
             writes.prepare(Vips.command(moves, "node %s is leaving".formatted(node)));
             if (!watch.await(later -> haveLeft(later, moves.keySet(), node), TAKEOVER_TIMEOUT)) {

@@ -20,11 +20,9 @@ import io.quorumlb.proto.v1.RebalanceVipsResponse;
 import io.quorumlb.proto.v1.VipMove;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -61,11 +59,6 @@ public final class VipMoveHandler {
                         new Command.AssignVips(List.of(VipAssignment.move(vip, to)), "moved by an operator"),
                         MoveVipResponse.newBuilder()
                                 .setMove(toWire(state.cluster(), vip, to))
-                                .addAllWarnings(
-                                        Vips.owner(state.cluster(), vip).equals(Optional.of(to))
-                                                ? List.of()
-                                                : VipMoveWarnings.ofMoves(
-                                                        state.cluster(), new TreeMap<>(Map.of(vip, to))))
                                 .build())
                 .withObjects("vip " + vip);
     }
@@ -103,9 +96,7 @@ public final class VipMoveHandler {
         VipPlan plan = VipPlan.of(state, clock.get());
         plan.rebalance();
         SortedMap<IpAddress, NodeId> moves = plan.moves();
-        var response = RebalanceVipsResponse.newBuilder()
-                .addAllWarnings(skippedNodes(state, false))
-                .addAllWarnings(VipMoveWarnings.ofMoves(state.cluster(), moves));
+        var response = RebalanceVipsResponse.newBuilder().addAllWarnings(skippedNodes(state, false));
         moves.forEach((vip, to) -> response.addMoves(toWire(state.cluster(), vip, to)));
         return WritePlan.of(Vips.command(moves, "rebalanced by an operator"), response.build())
                 .withObjects(moves.isEmpty() ? "" : "vip " + Vips.names(moves.keySet()));

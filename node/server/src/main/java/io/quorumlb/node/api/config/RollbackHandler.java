@@ -55,9 +55,7 @@ final class RollbackHandler {
                 .map(ModelCodec::toWire)
                 .filter(io.quorumlb.proto.v1.Pool::hasUpgrade)
                 .ifPresent(next -> response.setUpgrade(next.getUpgrade()));
-        for (String reason : UpgradeHandler.breakageReasons(cluster, change.after())) {
-            throw rejected(reason);
-        }
+
         if (context.dryRun()) {
             response.setChange(new PoolChanges(context.state(), change.after(), context.now()).of(pool.name()));
         }

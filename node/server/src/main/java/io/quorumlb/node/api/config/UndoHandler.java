@@ -16,7 +16,6 @@ import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.node.access.CallContext;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.error.ErrorHints;
-import io.quorumlb.node.api.pool.UpgradeHandler;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.LoadBalancerCommands;
 import io.quorumlb.node.api.write.WritePlan;
@@ -27,7 +26,6 @@ import io.quorumlb.proto.v1.ObjectChange;
 import io.quorumlb.proto.v1.UndoObstacle;
 import io.quorumlb.proto.v1.UndoRequest;
 import io.quorumlb.proto.v1.UndoResponse;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,11 +54,7 @@ final class UndoHandler {
             }
             return plan(unchanged(context), List.of(new Conflict(String.valueOf(status.getDescription()), 0)));
         }
-        List<Conflict> conflicts =
-                new ArrayList<>(vipConflicts(context.state(), change.after().model()));
-        UpgradeHandler.breakageReasons(context.cluster(), change.after())
-                .forEach(reason -> conflicts.add(new Conflict(reason, 0)));
-        return plan(change, conflicts);
+        return plan(change, vipConflicts(context.state(), change.after().model()));
     }
 
     private static ConfigChange unchanged(PlanContext context) {

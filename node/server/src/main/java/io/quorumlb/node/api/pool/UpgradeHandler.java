@@ -8,7 +8,6 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.plan.UpgradePlan;
-import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotTable;
@@ -26,8 +25,6 @@ import io.quorumlb.proto.v1.HashAlgorithm;
 import io.quorumlb.proto.v1.PoolUpgradePlan;
 import io.quorumlb.proto.v1.UpgradePoolRequest;
 import io.quorumlb.proto.v1.UpgradePoolResponse;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -61,13 +58,7 @@ public final class UpgradeHandler {
         var response =
                 UpgradePoolResponse.newBuilder().setRevision(state.cluster().revision());
         plan.ifPresent(response::setPlan);
-        if (!request.getDryRun()
-                && !request.getMayBreak()
-                && plan.filter(planned -> planned.getBroken() > 0).isPresent()
-                && hasTarget) {
-            throw ApiErrors.rejected(new Outcome.Rejected(
-                    Outcome.Cause.LIMIT, "may_break", UpgradeCodec.breakageMessage(pool.name(), plan.get())));
-        }
+
         return WritePlan.of(command, response.build());
     }
 
@@ -114,35 +105,13 @@ public final class UpgradeHandler {
     }
 
     private static Optional<UpgradePlan> plan(ClusterState cluster, Pool pool, PoolUpgrade upgrade) {
-        List<PoolGeneration> generations = cluster.history().getOrDefault(pool.id(), List.of());
-        return generations.isEmpty()
-                ? Optional.empty()
-                : Optional.of(UpgradePlan.of(cluster, generations, upgrade.algorithm(), upgrade.slots()));
+        return cluster.generation(pool.id())
+                .map(current -> UpgradePlan.of(cluster, current, upgrade.algorithm(), upgrade.slots()));
     }
 
     /** Returns true if the pool has this algorithm and slot count, or a pending upgrade to them. */
     public static boolean isDesired(Pool pool, HashAlgoVersion algorithm, int slots) {
         return pool.upgrade().map(PoolUpgrade::algorithm).orElse(pool.algorithm()) == algorithm
                 && pool.upgrade().map(PoolUpgrade::slots).orElse(pool.slots()) == slots;
-    }
-
-    /**
-     * Returns a message for each newly requested upgrade that would break connections, including the command that
-     * forces it.
-     */
-    public static List<String> breakageReasons(ClusterState before, ClusterState after) {
-        List<String> reasons = new ArrayList<>();
-        for (int id : after.model().pools().changedSince(before.model().pools())) {
-            Pool pool = before.model().pools().get(id);
-            Pool next = after.model().pools().get(id);
-            if (pool != null && next != null && !next.upgrade().equals(pool.upgrade())) {
-                next.upgrade()
-                        .flatMap(upgrade -> plan(before, pool, upgrade))
-                        .filter(plan -> plan.brokenSlots() > 0)
-                        .map(plan -> UpgradeCodec.toWire(plan, after.model(), pool, List.of()))
-                        .ifPresent(plan -> reasons.add(UpgradeCodec.breakageMessage(pool.name(), plan)));
-            }
-        }
-        return List.copyOf(reasons);
     }
 }

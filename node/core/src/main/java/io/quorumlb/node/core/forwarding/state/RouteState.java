@@ -25,7 +25,6 @@ import java.util.TreeSet;
  * @param report the exports compared with the committed configuration
  * @param problem the announcer's last error; empty if there is none
  * @param nextRenewal the time of the next request to the announcer
- * @param maintenanceWithdrawAt the time at which to withdraw for maintenance; empty if the node is not in maintenance
  * @param decisionInputs the inputs of the last decision
  */
 @RecordBuilder
@@ -39,7 +38,6 @@ public record RouteState(
         RouteReport report,
         String problem,
         MonotonicTime nextRenewal,
-        Optional<MonotonicTime> maintenanceWithdrawAt,
         DecisionInputs decisionInputs)
         implements RouteStateBuilder.With {
     public RouteState {
@@ -66,7 +64,6 @@ public record RouteState(
                 RouteReport.NONE,
                 "",
                 now,
-                Optional.empty(),
                 DecisionInputs.NOTHING);
     }
 
@@ -110,10 +107,6 @@ public record RouteState(
 
     public RouteState withAnnouncerResult(boolean hasRoutes, String error) {
         return with().accepted(hasRoutes).problem(error).build();
-    }
-
-    public RouteState withdrawingAt(Optional<MonotonicTime> at) {
-        return withMaintenanceWithdrawAt(at);
     }
 
     /**

@@ -4,12 +4,11 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.pool.PoolGeneration;
-import io.quorumlb.consensus.pool.PreviousOwners;
 import io.quorumlb.consensus.pool.TableCache;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
-import java.util.List;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -19,15 +18,13 @@ import java.util.SortedMap;
  * @param generation the source generation
  * @param table the table
  * @param digest its digest
- * @param previousOwners the previous slot owners in a handover of the released flows
- * @param deleted the deleted members that keep their connections in a handover of either kind, by ID
+ * @param deleted the deleted members that keep their connections in a handover, by ID
  * @param upgradeTable the table for the pool's pending upgrade, if any
  */
 public record BuiltTable(
         PoolGeneration generation,
         SlotTable table,
         Digest digest,
-        PreviousOwners previousOwners,
         SortedMap<Integer, TableMember> deleted,
         Optional<UpgradeTable> upgradeTable) {
     /** The tables with another digest than the committed one. */
@@ -45,27 +42,24 @@ public record BuiltTable(
      */
     public record UpgradeTable(PoolUpgrade upgrade, SlotTable table, Digest digest) {}
 
-    /** Builds the table of a pool's latest generation. */
-    public static BuiltTable of(List<PoolGeneration> generations) {
-        PoolGeneration generation = generations.getLast();
+    /** Builds the table of a generation. */
+    public static BuiltTable of(PoolGeneration generation) {
         SlotTable table = generation.build();
-        PreviousOwners previous = PreviousOwners.of(generations);
-        return new BuiltTable(generation, table, table.digest(), previous, previous.deleted(), Optional.empty());
+
+        return new BuiltTable(generation, table, table.digest(), Collections.emptySortedMap(), Optional.empty());
     }
 
-    /** Returns a copy with the deleted members of the pool's handover in the connection table, if it uses that. */
+    /** Returns a copy with the deleted members of the pool's handover . */
     public BuiltTable withDeleted(ClusterState cluster) {
         SortedMap<Integer, TableMember> committed = cluster.deletedMembers(generation.poolId());
-        return !cluster.usesConnectionTable(generation.poolId()) || committed.equals(deleted)
-                ? this
-                : new BuiltTable(generation, table, digest, previousOwners, committed, upgradeTable);
+        return committed.equals(deleted) ? this : new BuiltTable(generation, table, digest, committed, upgradeTable);
     }
 
     /** Returns a copy with the table for the given upgrade, which is rebuilt only if the upgrade changed. */
     public BuiltTable withUpgrade(Optional<PoolUpgrade> upgrade) {
         return upgradeTable.map(UpgradeTable::upgrade).equals(upgrade)
                 ? this
-                : new BuiltTable(generation, table, digest, previousOwners, deleted, upgrade.map(this::build));
+                : new BuiltTable(generation, table, digest, deleted, upgrade.map(this::build));
     }
 
     private UpgradeTable build(PoolUpgrade upgrade) {

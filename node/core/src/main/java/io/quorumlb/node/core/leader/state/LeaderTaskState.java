@@ -31,7 +31,6 @@ import java.util.TreeSet;
  * @param learningSince the handover revisions that this leader has seen during UDP learning, with the time
  * @param webhooks the deliveries and observations for webhooks
  * @param listenerMove the wait for the nodes to track changed listeners
- * @param taggedSince the time at which this process first saw the cluster's connection tag
  * @param leaderless the reachable nodes that report no leader, with the time since
  * @param steppedDownFor the nodes that were leaderless when this node last led; kept across terms until they receive
  *     the Raft log
@@ -51,7 +50,6 @@ public record LeaderTaskState(
         SortedMap<Long, MonotonicTime> learningSince,
         WebhookTasks webhooks,
         Optional<ListenerMove> listenerMove,
-        Optional<MonotonicTime> taggedSince,
         SortedMap<NodeId, MonotonicTime> leaderless,
         SortedSet<NodeId> steppedDownFor)
         implements LeaderTaskStateBuilder.With {
@@ -84,7 +82,6 @@ public record LeaderTaskState(
                 IdMap.empty(),
                 new TreeMap<>(),
                 WebhookTasks.initial(now),
-                Optional.empty(),
                 Optional.empty(),
                 new TreeMap<>(),
                 new TreeSet<>());

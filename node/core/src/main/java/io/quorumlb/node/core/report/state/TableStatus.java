@@ -2,7 +2,7 @@ package io.quorumlb.node.core.report.state;
 
 /** Whether a node's connection table has the entries of all tracked connections. */
 public enum TableStatus {
-    /** The cluster uses the released flows, or the controller has just started. */
+    /** The cluster has no tag yet, or the controller has just started. */
     UNKNOWN,
     /** It has them all, or no connection is tracked. */
     COMPLETE,
