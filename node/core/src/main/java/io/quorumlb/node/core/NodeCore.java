@@ -4,7 +4,6 @@ import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.node.core.discovery.DnsDiscovery;
 import io.quorumlb.node.core.forwarding.RouteAnnouncement;
-import io.quorumlb.node.core.gateway.GatewayAssignment;
 import io.quorumlb.node.core.gateway.PeerPathProbe;
 import io.quorumlb.node.core.gossip.GossipExchange;
 import io.quorumlb.node.core.health.ProbeScheduler;
@@ -20,6 +19,7 @@ import io.quorumlb.node.core.leader.ServiceGrants;
 import io.quorumlb.node.core.network.AddressClaims;
 import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.raft.CommittedStateCheck;
 import io.quorumlb.node.core.raft.RaftLogFollower;
 import io.quorumlb.node.core.report.state.CertificateState;
@@ -30,7 +30,6 @@ import io.quorumlb.node.core.state.Step;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.vip.AddressConflicts;
-import io.quorumlb.node.core.vip.VipFailover;
 import io.quorumlb.node.core.webhook.StatusEvents;
 import io.quorumlb.node.core.webhook.WebhookDelivery;
 import java.time.Duration;
@@ -167,14 +166,13 @@ public final class NodeCore {
     }
 
     private static void onProposalFinished(StepContext step, Command command, ProposeOutcome outcome) {
+        if (Proposals.onFinished(step, command, outcome).isEmpty()) {
+            return;
+        }
         if (command instanceof Command.CommitGeneration commit) {
             GenerationProposer.onProposalFinished(step, commit, outcome);
         } else if (command instanceof Command.SetService set) {
             ServiceGrants.onProposalFinished(step, set, outcome);
-        } else if (command instanceof Command.AssignGateways assign) {
-            GatewayAssignment.onProposalFinished(step, assign, outcome);
-        } else if (command instanceof Command.AssignVips || command instanceof Command.SetNodeLinks) {
-            VipFailover.onProposalFinished(step);
         }
     }
 }

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.plan.Planner;
 import io.quorumlb.consensus.plan.PoolView;
 import io.quorumlb.node.core.leader.HealthHistory;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.report.PoolReportBuilder;
 import io.quorumlb.node.core.report.PoolReports;
@@ -34,7 +35,9 @@ public final class IncrementalChecks {
         List<Integer> soon = state.planning().due().due(now.plus(Duration.ofMillis(200)));
         for (Pool pool : state.cluster().model().pools().values()) {
             if (state.planning().pool(pool.id()).planned().isPresent()
-                    && !state.proposals().containsKey(pool.id())
+                    && state.proposals()
+                            .find(ProposalTopic.GENERATION.key(pool.id()))
+                            .isEmpty()
                     && !state.planning().deferred().byId().containsKey(pool.id())
                     && !soon.contains(pool.id())) {
                 PoolView view = HealthHistory.view(state, pool, new Observations(state, now), now);

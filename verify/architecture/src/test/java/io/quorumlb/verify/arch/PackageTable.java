@@ -72,6 +72,7 @@ final class PackageTable {
         "install.state",
         "leader.state",
         "network.state",
+        "proposal.state",
         "raft.state",
         "report.state",
         "memo",
@@ -190,21 +191,23 @@ final class PackageTable {
         coreData("gossip.state", "health.state", "install.state", "report.state", "time");
         coreData("network.state", "forwarding.state", "memo", "time");
         coreData("discovery.state", "time");
+        coreData("proposal.state", "time");
         coreData("leader.state", "discovery.state", "gossip.state", "health.state", "install.state", "memo", "time");
         coreData("install.state", "network.state", "report.state", "memo", "time");
         coreData("state", CORE_DATA);
+        coreLogic("proposal");
         coreLogic("network");
-        coreLogic("gateway", "network");
+        coreLogic("gateway", "proposal", "network");
         coreLogic("forwarding", "network");
-        coreLogic("vip", "forwarding", "gateway", "network");
+        coreLogic("vip", "proposal", "forwarding", "gateway", "network");
         coreLogic("report", "forwarding", "gateway", "network");
         coreLogic("install", "forwarding", "network", "report");
-        coreLogic("leader", "forwarding", "install", "report");
+        coreLogic("leader", "proposal", "forwarding", "install", "report");
         coreLogic("health", "forwarding", "install", "network", "report");
         coreLogic("gossip", "health", "report");
-        coreLogic("discovery", "report");
-        coreLogic("webhook", "report");
-        coreLogic("raft", "discovery", "webhook", "gateway", "health", "install", "leader", "vip");
+        coreLogic("discovery", "proposal", "report");
+        coreLogic("webhook", "proposal", "report");
+        coreLogic("raft", "proposal", "discovery", "webhook", "gateway", "health", "install", "leader", "vip");
         coreLogic("query", "webhook", "forwarding", "leader", "network", "report");
         pure("node.core", with(new String[] {"node.core"}, OUTSIDE_CORE));
 

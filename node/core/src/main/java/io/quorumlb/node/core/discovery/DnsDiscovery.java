@@ -2,7 +2,6 @@ package io.quorumlb.node.core.discovery;
 
 import io.quorumlb.consensus.discovery.DiscoveryPlanner;
 import io.quorumlb.consensus.discovery.DnsListing;
-import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Discovery;
@@ -18,6 +17,8 @@ import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.node.core.discovery.state.DnsResult;
 import io.quorumlb.node.core.discovery.state.NameWatch;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
@@ -45,19 +46,18 @@ public final class DnsDiscovery {
 
     private static final int QUERIES_IN_FLIGHT_MAX = 64;
 
-    /** Also the retry delay of a proposal. The state machine rejects a duplicate as stale. */
     private static final Duration PLAN_INTERVAL = Duration.ofMillis(500);
 
     private DnsDiscovery() {}
 
     public static void tick(StepContext step) {
-        if (!(step.log.leadership() instanceof Leadership.Leading) || !step.log.caughtUp()) {
+        if (!Proposals.leads(step)) {
             // After a pause, the last responses may be outdated.
             store(step, IdMap.empty());
             return;
         }
         Model model = step.log.cluster().model();
-        IdMap<NameWatch> watches = current(step.leaderTasks.dnsNames(), model);
+        IdMap<NameWatch> watches = current(step, model);
         List<Integer> due = new ArrayList<>();
         for (Pool pool : WITH_DNS.values(model.pools())) {
             NameWatch watch = watches.find(pool.id())
@@ -72,8 +72,9 @@ public final class DnsDiscovery {
         store(step, due.isEmpty() ? watches : query(step, watches, due));
     }
 
-    /** Drops the state of every source that has changed. */
-    private static IdMap<NameWatch> current(IdMap<NameWatch> watches, Model model) {
+    /** Drops the state and the proposal of every source that has changed. */
+    private static IdMap<NameWatch> current(StepContext step, Model model) {
+        IdMap<NameWatch> watches = step.leaderTasks.dnsNames();
         IdMap<NameWatch> kept = watches;
         for (var entry : watches.entrySet()) {
             if (!model.pools()
@@ -81,6 +82,7 @@ public final class DnsDiscovery {
                     .flatMap(Pool::dns)
                     .equals(Optional.of(entry.getValue().source()))) {
                 kept = kept.without(entry.getKey());
+                Proposals.release(step, ProposalTopic.DISCOVERED_MEMBERS.key(entry.getKey()));
             }
         }
         return kept;
@@ -148,7 +150,7 @@ public final class DnsDiscovery {
             // Failover between priorities does not wait for DNS, but the previous leader's problem stands until then.
             command = command.filter(sync -> !sync.members().isEmpty()).map(sync -> sync.withProblem(problem));
         }
-        command.ifPresent(sync -> step.emit(new NodeEffect.Propose(sync)));
+        command.ifPresent(sync -> Proposals.propose(step, ProposalTopic.DISCOVERED_MEMBERS.key(pool.id()), sync));
         return next.withSettled(command.isEmpty() ? Optional.of(inputs) : Optional.empty());
     }
 

@@ -1,14 +1,13 @@
 package io.quorumlb.node.core.gateway;
 
-import io.quorumlb.consensus.log.Leadership;
-import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
-import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.gateway.state.NodeStability;
 import io.quorumlb.node.core.memo.CheckTimer;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
@@ -28,17 +27,7 @@ import java.util.TreeSet;
 public final class GatewayAssignment {
     private static final Duration PERIOD = Duration.ofMillis(50);
 
-    private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration RETRY = Duration.ofMillis(200);
-
     private GatewayAssignment() {}
-
-    public static void onProposalFinished(StepContext step, Command.AssignGateways command, ProposeOutcome outcome) {
-        boolean done = outcome instanceof ProposeOutcome.Committed(Outcome.Done _);
-        if (!done && step.gateways.proposed().equals(Optional.of(command))) {
-            step.gateways = step.gateways.withBlockedUntil(step.now.plus(RETRY));
-        }
-    }
 
     /** Restarts the failback delay of a node whose gateways moved away, however short its failure was. */
     public static void onLogAdvanced(StepContext step, ClusterState old, ClusterState cluster) {
@@ -60,7 +49,9 @@ public final class GatewayAssignment {
 
     public static void tick(StepContext step) {
         if (!step.gateways.nextCheck().requested()
-                && (step.needsChecks() || step.gateways.proposed().isPresent() || NodeRatings.dependOnTime(step))) {
+                && (step.needsChecks()
+                        || step.proposals.find(ProposalTopic.GATEWAYS.key()).isPresent()
+                        || NodeRatings.dependOnTime(step))) {
             step.gateways =
                     step.gateways.withNextCheck(step.gateways.nextCheck().request());
         }
@@ -68,16 +59,12 @@ public final class GatewayAssignment {
             return;
         }
         NodeRatings.update(step, new CheckTimer(step.now.plus(PERIOD), false));
-        boolean settled = step.gateways
-                .proposed()
-                .filter(command -> command.moved().equals(step.log.cluster().movedGateways())
-                        || step.now.reached(step.gateways.blockedUntil()))
-                .isPresent();
-        if (settled) {
-            step.gateways = step.gateways.withProposed(Optional.empty());
-        }
-        boolean leads = step.log.leadership() instanceof Leadership.Leading && step.log.caughtUp();
-        if (leads && step.gateways.proposed().isEmpty()) {
+        Proposals.releaseFinished(
+                step,
+                ProposalTopic.GATEWAYS,
+                Command.AssignGateways.class,
+                command -> command.moved().equals(step.log.cluster().movedGateways()));
+        if (Proposals.mayPropose(step, ProposalTopic.GATEWAYS.key())) {
             assign(step);
         }
     }
@@ -100,22 +87,20 @@ public final class GatewayAssignment {
         SortedMap<GatewayId, NodeId> next = GatewayPlan.next(step.log.cluster(), fitness);
         if (!next.equals(before)) {
             String reason = reasons.isEmpty() ? "all preferred owners are healthy" : String.join("; ", reasons);
-            var command = new Command.AssignGateways(before, next, reason);
-            step.gateways = step.gateways.proposing(command, step.now.plus(PROPOSAL_TIMEOUT));
             step.logEvent(
                     Severity.INFO,
                     "gateways-proposed",
                     "gateway assignment proposed away=%d reason=\"%s\"",
                     next.size(),
                     reason);
-            step.emit(new NodeEffect.Propose(command));
+            Proposals.propose(step, ProposalTopic.GATEWAYS.key(), new Command.AssignGateways(before, next, reason));
         }
     }
 
     /** The connection table needs the same verdict for a node that has no gateway to fail over. */
     private static void recordFailuresWithoutGateways(StepContext step, SortedMap<NodeId, GatewayCandidate> fitness) {
         ClusterState cluster = step.log.cluster();
-        if (cluster.connectionTag().isEmpty() || !step.now.reached(step.leaderTasks.nextFailureRecord())) {
+        if (cluster.connectionTag().isEmpty() || !Proposals.mayPropose(step, ProposalTopic.FAILED_NODES.key())) {
             return;
         }
         SortedSet<NodeId> before = cluster.handovers().failedNodes();
@@ -129,8 +114,7 @@ public final class GatewayAssignment {
             cluster.gateways().forEach(gateway -> failed.remove(gateway.home()));
         }
         if (!failed.equals(before) && NodeRatings.hearsMajority(step)) {
-            step.leaderTasks = step.leaderTasks.withNextFailureRecord(step.now.plus(RETRY));
-            step.emit(new NodeEffect.Propose(new Command.SetFailedNodes(failed)));
+            Proposals.propose(step, ProposalTopic.FAILED_NODES.key(), new Command.SetFailedNodes(failed));
         }
     }
 }

@@ -11,9 +11,11 @@ import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.node.core.leader.state.PoolHistory;
 import io.quorumlb.node.core.leader.state.PoolHistory.Preparation;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalKey;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
-import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
@@ -36,8 +38,6 @@ final class ChangePreparation {
     /** A preparation that is older belongs to a change that was withdrawn. */
     private static final Duration AGE_MAX = Duration.ofSeconds(5);
 
-    private static final Duration RETRY = Duration.ofMillis(200);
-
     private ChangePreparation() {}
 
     /** Returns true if a planned generation may be proposed now. Otherwise advances its preparation. */
@@ -57,16 +57,16 @@ final class ChangePreparation {
         if (tracked && begun.isEmpty()) {
             return true;
         }
-        Preparation preparation = begun.orElseGet(() -> new Preparation(planned.number(), step.now, step.now));
+        Preparation preparation = begun.orElseGet(() -> new Preparation(planned.number(), step.now));
         boolean overdue = step.now.reached(preparation.since().plus(WAIT_MAX));
         if (!tracked && !overdue) {
-            if (step.now.reached(preparation.retryAt())) {
-                step.planning = step.planning.withPool(
-                        pool.id(),
-                        history.withPreparation(Optional.of(
-                                new Preparation(planned.number(), preparation.since(), step.now.plus(RETRY)))));
-                step.emit(new NodeEffect.Propose(track));
+            ProposalKey key = ProposalTopic.SLOT_TRACKING.key(pool.id());
+            if (begun.isEmpty()) {
+                step.planning = step.planning.withPool(pool.id(), history.withPreparation(Optional.of(preparation)));
+                // A proposal for an earlier change must not delay this one.
+                Proposals.release(step, key);
             }
+            Proposals.propose(step, key, track);
             return false;
         }
         return isConfirmed(step, List.of(pool), preparation.since());
@@ -92,7 +92,7 @@ final class ChangePreparation {
                     "traffic moves before every node has confirmed that it tracks it pool=%s nodes=%s",
                     pools.stream().map(Pool::name).collect(Collectors.joining(",")),
                     nodes.stream().map(NodeId::value).collect(Collectors.joining(",")));
-            step.emit(new NodeEffect.Propose(new Command.RecordUnconfirmed(nodes)));
+            Proposals.propose(step, ProposalTopic.UNCONFIRMED_NODES.key(), new Command.RecordUnconfirmed(nodes));
         }
         return true;
     }

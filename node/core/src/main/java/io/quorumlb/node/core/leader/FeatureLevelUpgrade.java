@@ -1,13 +1,13 @@
 package io.quorumlb.node.core.leader;
 
-import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
-import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
@@ -22,15 +22,14 @@ import java.util.stream.Collectors;
  * for such a node, because it has no old version.
  */
 public final class FeatureLevelUpgrade {
-    /** A proposal that is not applied within this time is repeated. */
     private static final Duration PERIOD = Duration.ofMillis(500);
 
     private FeatureLevelUpgrade() {}
 
     public static void tick(StepContext step) {
-        boolean mayRise = step.log.cluster().featureLevel() < step.settings.featureLevel();
-        boolean leads = step.log.leadership() instanceof Leadership.Leading && step.log.caughtUp();
-        if (!mayRise || !leads || !step.now.reached(step.leaderTasks.nextClusterSettingsCheck())) {
+        if (!mayRise(step)
+                || !Proposals.mayPropose(step, ProposalTopic.FEATURE_LEVEL.key())
+                || !step.now.reached(step.leaderTasks.nextFeatureLevelCheck())) {
             return;
         }
         NodeState state = step.state();
@@ -40,19 +39,28 @@ public final class FeatureLevelUpgrade {
                 .min()
                 .orElse(0);
         boolean rises = least > step.log.cluster().featureLevel();
-        step.leaderTasks = step.leaderTasks.withNextClusterSettingsCheck(step.now.plus(PERIOD));
+        step.leaderTasks = step.leaderTasks.withNextFeatureLevelCheck(step.now.plus(PERIOD));
         if (rises) {
             step.logEvent(
                     Severity.INFO,
                     "feature-level-proposed",
                     "all nodes support a higher feature level; proposing it level=%d",
                     least);
-            step.emit(new NodeEffect.Propose(new Command.SetFeatureLevel(least)));
+            Proposals.propose(step, ProposalTopic.FEATURE_LEVEL.key(), new Command.SetFeatureLevel(least));
         }
     }
 
     private static boolean isNew(ClusterState cluster) {
         return cluster.featureLevel() == 0 && cluster.revision() == 0;
+    }
+
+    /** Returns true if the cluster has this node's feature level, and the last check for a higher one is a period old. */
+    static boolean isSettled(StepContext step) {
+        return !mayRise(step) && step.now.reached(step.leaderTasks.nextFeatureLevelCheck());
+    }
+
+    private static boolean mayRise(StepContext step) {
+        return step.log.cluster().featureLevel() < step.settings.featureLevel();
     }
 
     /** Returns the highest level that a node supports; empty if it is unreachable. */

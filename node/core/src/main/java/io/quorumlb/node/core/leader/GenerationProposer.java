@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.leader;
 
-import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
@@ -18,10 +17,10 @@ import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.node.core.forwarding.DigestAgreement;
 import io.quorumlb.node.core.install.state.BuiltTable;
 import io.quorumlb.node.core.leader.state.PoolHistory;
-import io.quorumlb.node.core.leader.state.Proposal;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.Containment;
-import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
@@ -34,56 +33,43 @@ import java.util.TreeSet;
 
 /** Plans each pool and, on the leader, proposes its next generation. */
 public final class GenerationProposer {
-    private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
+    /** The delay before a pool is planned again after an exception. */
     private static final Duration RETRY = Duration.ofMillis(200);
-
-    /** The state machine rejected a plan made from its own state. That is a bug, and a fast retry does not help. */
-    private static final Duration REJECTED_RETRY = Duration.ofSeconds(5);
 
     /** After this many stale proposals in a row, changes of health are proposed without the configuration's changes. */
     private static final int STALE_MAX = 2;
 
     private GenerationProposer() {}
 
+    /** Plans a pool again at once if its proposal was stale, and logs any other rejection or an unknown outcome. */
     public static void onProposalFinished(StepContext step, Command.CommitGeneration command, ProposeOutcome outcome) {
         int poolId = command.poolId();
-        Proposal proposal = step.proposals.get(poolId);
-        if (proposal == null) {
-            return;
+        if (outcome instanceof ProposeOutcome.Committed(Outcome.Rejected rejection)) {
+            onRejected(step, poolId, rejection);
+        } else if (outcome instanceof ProposeOutcome.Unknown(String reason)) {
+            step.logEvent(
+                    Severity.WARNING,
+                    "generation-unknown",
+                    "outcome of generation proposal unknown pool=%d reason=\"%s\"",
+                    poolId,
+                    reason);
         }
-        switch (outcome) {
-            case ProposeOutcome.Committed(Outcome.Done _) -> {
-                // The entry arrives through the Raft log. Until then the same change must not be proposed again.
-            }
-            case ProposeOutcome.Committed(Outcome.Rejected rejection) -> {
-                if (rejection.cause() == Outcome.Cause.STALE) {
-                    step.proposals.remove(poolId);
-                    PlanningScope.schedule(step, List.of(poolId), step.now);
-                    PoolHistory history = step.planning.pool(poolId);
-                    step.planning = step.planning.withPool(
-                            poolId, history.withStaleProposals(Math.min(STALE_MAX, history.staleProposals() + 1)));
-                } else {
-                    step.logEvent(
-                            Severity.WARNING,
-                            "generation-refused",
-                            "generation rejected pool=%d reason=\"%s\"",
-                            poolId,
-                            rejection.message());
-                    step.proposals.put(poolId, proposal.until(step.now.plus(REJECTED_RETRY)));
-                }
-            }
-            // The next leader plans it.
-            case ProposeOutcome.NotLeader _, ProposeOutcome.TooNew _ ->
-                step.proposals.put(poolId, proposal.until(step.now.plus(RETRY)));
-            case ProposeOutcome.Unknown(String reason) -> {
-                step.logEvent(
-                        Severity.WARNING,
-                        "generation-unknown",
-                        "outcome of generation proposal unknown pool=%d reason=\"%s\"",
-                        poolId,
-                        reason);
-                step.proposals.put(poolId, proposal.until(step.now.plus(RETRY)));
-            }
+    }
+
+    private static void onRejected(StepContext step, int poolId, Outcome.Rejected rejection) {
+        if (rejection.cause() == Outcome.Cause.STALE) {
+            Proposals.release(step, ProposalTopic.GENERATION.key(poolId));
+            PlanningScope.schedule(step, List.of(poolId), step.now);
+            PoolHistory history = step.planning.pool(poolId);
+            step.planning = step.planning.withPool(
+                    poolId, history.withStaleProposals(Math.min(STALE_MAX, history.staleProposals() + 1)));
+        } else {
+            step.logEvent(
+                    Severity.WARNING,
+                    "generation-refused",
+                    "generation rejected pool=%d reason=\"%s\"",
+                    poolId,
+                    rejection.message());
         }
     }
 
@@ -107,9 +93,8 @@ public final class GenerationProposer {
     private static void scan(StepContext step) {
         // A leader that builds different tables than the majority must not plan: the other nodes could not install the
         // result.
-        boolean leads = step.log.leadership() instanceof Leadership.Leading
-                && step.log.caughtUp()
-                && DigestAgreement.outvoted(step.state()).isEmpty();
+        boolean leads =
+                Proposals.leads(step) && DigestAgreement.outvoted(step.state()).isEmpty();
         HealthHistory.followLog(step);
         PlanningScope.scheduleChanged(step, leads);
         List<Integer> mismatched = leads ? BuiltTable.MISMATCHED.ids(step.datapath.built()) : List.of();
@@ -120,7 +105,7 @@ public final class GenerationProposer {
         for (Pool pool : pools) {
             if (!leads) {
                 recordHolds(step, pool, Optional.empty(), List.of());
-            } else if (!step.proposals.containsKey(pool.id())) {
+            } else if (!Proposals.isInFlight(step, ProposalTopic.GENERATION.key(pool.id()))) {
                 // Stays in place if planning fails and is rolled back.
                 PlanningScope.schedule(step, List.of(pool.id()), step.now.plus(RETRY));
                 Containment.pool(step, pool.id(), "planning", () -> {
@@ -138,16 +123,15 @@ public final class GenerationProposer {
     }
 
     /** Removes the proposals that are committed or timed out, and returns their pools, which may be planned again. */
-    private static SortedSet<Integer> releaseFinishedProposals(StepContext step) {
-        SortedSet<Integer> freed = new TreeSet<>();
-        step.proposals.forEach((id, proposal) -> {
-            if (step.now.reached(proposal.blockedUntil())
-                    || step.log.cluster().generationNumber(id) >= proposal.number()) {
-                freed.add(id);
-            }
-        });
-        step.proposals.keySet().removeAll(freed);
-        return freed;
+    private static List<Integer> releaseFinishedProposals(StepContext step) {
+        return Proposals.releaseFinished(
+                        step,
+                        ProposalTopic.GENERATION,
+                        Command.CommitGeneration.class,
+                        command -> step.log.cluster().generationNumber(command.poolId()) >= command.number())
+                .stream()
+                .map(key -> Math.toIntExact(key.id()))
+                .toList();
     }
 
     private static void planAndPropose(StepContext step, Pool pool, Observations observations) {
@@ -230,7 +214,6 @@ public final class GenerationProposer {
     }
 
     static void propose(StepContext step, Pool pool, Command.CommitGeneration command, int moved, int collateral) {
-        step.proposals.put(pool.id(), new Proposal(command.number(), step.now.plus(PROPOSAL_TIMEOUT)));
         step.logEvent(
                 Severity.INFO,
                 "generation-proposed",
@@ -242,7 +225,7 @@ public final class GenerationProposer {
                 collateral,
                 command.cause(),
                 command.reason());
-        step.emit(new NodeEffect.Propose(command));
+        Proposals.propose(step, ProposalTopic.GENERATION.key(pool.id()), command);
     }
 
     /**

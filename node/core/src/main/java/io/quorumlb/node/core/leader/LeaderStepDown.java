@@ -9,6 +9,7 @@ import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.node.core.forwarding.DigestAgreement;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -46,7 +47,7 @@ public final class LeaderStepDown {
     private LeaderStepDown() {}
 
     public static void tick(StepContext step) {
-        if (!(step.log.leadership() instanceof Leadership.Leading) || !step.log.caughtUp() || !step.needsChecks()) {
+        if (!Proposals.leads(step) || !step.needsChecks()) {
             return;
         }
         NodeState state = step.state();

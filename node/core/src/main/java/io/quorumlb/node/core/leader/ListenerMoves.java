@@ -1,22 +1,21 @@
 package io.quorumlb.node.core.leader;
 
-import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.ListenerWayChange;
 import io.quorumlb.node.core.leader.state.LeaderTaskState.ListenerMove;
-import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalKey;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.state.StepContext;
-import java.time.Duration;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
 
 /** Step 2 of a listener's change, on the leader: moves its new connections once the nodes track the listener. */
 public final class ListenerMoves {
-    private static final Duration RETRY = Duration.ofSeconds(1);
 
     private static final IdFilter<ListenerWayChange> HELD =
             new IdFilter<>(change -> change.held().isPresent());
@@ -30,8 +29,8 @@ public final class ListenerMoves {
         }
         ClusterState cluster = step.log.cluster();
         List<ListenerWayChange> held = HELD.values(cluster.handovers().listeners());
-        boolean leads = step.log.leadership() instanceof Leadership.Leading && step.log.caughtUp();
-        Optional<ListenerMove> move = leads && !held.isEmpty() ? Optional.of(advance(step, held)) : Optional.empty();
+        Optional<ListenerMove> move =
+                Proposals.leads(step) && !held.isEmpty() ? Optional.of(advance(step, held)) : Optional.empty();
         step.leaderTasks = step.leaderTasks.withListenerMove(move);
     }
 
@@ -42,18 +41,18 @@ public final class ListenerMoves {
         ListenerMove move = step.leaderTasks
                 .listenerMove()
                 .filter(begun -> begun.revision() >= revisions.getMin())
-                .orElseGet(() -> new ListenerMove(revisions.getMax(), step.now, step.now));
+                .orElseGet(() -> new ListenerMove(revisions.getMax(), step.now));
         List<Pool> pools = held.stream()
                 .filter(change -> revision(change) <= move.revision())
                 .flatMap(change -> change.pools().stream())
                 .distinct()
                 .flatMap(pool -> step.log.cluster().model().pools().find(pool).stream())
                 .toList();
-        if (!step.now.reached(move.retryAt()) || !ChangePreparation.isConfirmed(step, pools, move.since())) {
-            return move;
+        ProposalKey key = ProposalTopic.LISTENER_MOVE.key(move.revision());
+        if (Proposals.mayPropose(step, key) && ChangePreparation.isConfirmed(step, pools, move.since())) {
+            Proposals.propose(step, key, new Command.MoveListeners(move.revision()));
         }
-        step.emit(new NodeEffect.Propose(new Command.MoveListeners(move.revision())));
-        return new ListenerMove(move.revision(), move.since(), step.now.plus(RETRY));
+        return move;
     }
 
     private static long revision(ListenerWayChange change) {

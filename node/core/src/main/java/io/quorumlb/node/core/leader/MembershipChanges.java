@@ -1,15 +1,15 @@
 package io.quorumlb.node.core.leader;
 
-import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterNodes;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.DataDirectoryIds;
-import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -28,13 +28,13 @@ public final class MembershipChanges {
     private MembershipChanges() {}
 
     public static void tick(StepContext step) {
-        boolean leads = step.log.leadership() instanceof Leadership.Leading && step.log.caughtUp();
         // Runs once per heartbeat. The commands are idempotent.
-        if (leads
+        if (Proposals.mayPropose(step, ProposalTopic.MEMBERSHIP.key())
                 && step.now.reached(step.gossip.nextHeartbeat())
                 && step.log.cluster().featureLevel() >= FEATURE_LEVEL_MIN) {
             NodeState state = step.state();
-            next(state, step.now).ifPresent(command -> step.emit(new NodeEffect.Propose(command)));
+            next(state, step.now)
+                    .ifPresent(command -> Proposals.propose(step, ProposalTopic.MEMBERSHIP.key(), command));
         }
     }
 

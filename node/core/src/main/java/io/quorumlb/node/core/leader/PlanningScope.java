@@ -13,6 +13,8 @@ import io.quorumlb.node.core.gossip.state.VersionedRecord;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.leader.state.PlanningBasis;
 import io.quorumlb.node.core.memo.Deadlines;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
@@ -55,7 +57,7 @@ final class PlanningScope {
     /** Removes and returns the deferred pools whose turn has come, and then those that have been due for the longest time. */
     static List<Pool> takeDue(StepContext step) {
         Deadlines due = step.planning.due();
-        if (!hasDue(step) || step.proposals.size() >= PROPOSALS_MAX) {
+        if (!hasDue(step) || Proposals.inFlight(step, ProposalTopic.GENERATION).size() >= PROPOSALS_MAX) {
             return List.of();
         }
         Model model = step.log.cluster().model();
@@ -117,7 +119,7 @@ final class PlanningScope {
     /** Returns the time at which a new write is planned: at once, unless an earlier change is still in progress. */
     private static MonotonicTime batchEnd(StepContext step) {
         if (step.now.reached(step.planning.batchUntil())) {
-            boolean busy = !step.proposals.isEmpty()
+            boolean busy = !Proposals.inFlight(step, ProposalTopic.GENERATION).isEmpty()
                     || step.datapath.comparison().attempt().isPresent();
             step.planning = step.planning.withBatchUntil(busy ? step.now.plus(BATCH_WINDOW) : step.now);
         }

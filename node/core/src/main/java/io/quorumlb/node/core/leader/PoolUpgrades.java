@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.leader;
 
-import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.NodeId;
@@ -11,11 +10,12 @@ import io.quorumlb.consensus.plan.UpgradePlan;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.TableError;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.state.Containment;
-import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -39,9 +39,7 @@ public final class PoolUpgrades {
 
     /** Shares its timer with {@link TrackingEnds}, which runs next and resets it. */
     public static void tick(StepContext step) {
-        if (!(step.log.leadership() instanceof Leadership.Leading)
-                || !step.log.caughtUp()
-                || !step.now.reached(step.leaderTasks.nextHandoverCheck())) {
+        if (!Proposals.leads(step) || !step.now.reached(step.leaderTasks.nextHandoverCheck())) {
             return;
         }
         for (Pool pool : UPGRADING.values(step.log.cluster().model().pools())) {
@@ -56,10 +54,10 @@ public final class PoolUpgrades {
     private static void tick(StepContext step, Pool pool, PoolUpgrade upgrade) {
         long clock = step.log.clock().estimate(step.log.cluster(), step.now);
         if (clock >= upgrade.untilMillis()) {
-            step.emit(new NodeEffect.Propose(new Command.AdvanceClock(clock)));
+            Proposals.propose(step, ProposalTopic.UPGRADE_EXPIRY.key(pool.id()), new Command.AdvanceClock(clock));
             return;
         }
-        if (step.proposals.containsKey(pool.id()) || !isQuiescent(step, pool)) {
+        if (Proposals.isInFlight(step, ProposalTopic.GENERATION.key(pool.id())) || !isQuiescent(step, pool)) {
             return;
         }
         NodeState state = step.state();

@@ -3,6 +3,8 @@ package io.quorumlb.node.core.leader;
 import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.node.core.memo.Deadlines;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.state.StepContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,8 +54,9 @@ final class RoutineGenerations {
 
     private static long room(StepContext step) {
         return IN_FLIGHT_MAX
-                - step.proposals.keySet().stream()
-                        .filter(id -> routinePlan(step, id).isPresent())
+                - Proposals.inFlight(step, ProposalTopic.GENERATION).stream()
+                        .filter(key ->
+                                routinePlan(step, Math.toIntExact(key.id())).isPresent())
                         .count();
     }
 

@@ -6,6 +6,8 @@ import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.leader.state.PoolHistory;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
@@ -42,7 +44,8 @@ final class ScanTimes {
         WeightDamping.pauseEnd(pool, history).ifPresent(times::add);
         WeightDamping.graceEnd(pool, history).ifPresent(times::add);
         // The end of a proposal makes its pool due, and the next deferred one.
-        if (!step.proposals.containsKey(pool.id()) && !RoutineGenerations.isDeferred(step, pool.id())) {
+        if (!Proposals.isInFlight(step, ProposalTopic.GENERATION.key(pool.id()))
+                && !RoutineGenerations.isDeferred(step, pool.id())) {
             history.planned().ifPresent(planned -> times.addPlan(pool, history, planned));
         }
         return times.next;

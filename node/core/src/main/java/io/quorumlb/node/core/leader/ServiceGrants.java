@@ -1,15 +1,15 @@
 package io.quorumlb.node.core.leader;
 
-import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Command.Service;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.forwarding.state.RouteState;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
-import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -25,59 +25,39 @@ import java.util.TreeSet;
  * not help.
  */
 public final class ServiceGrants {
-    private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration RETRY = Duration.ofMillis(200);
-    private static final Duration REJECTED_RETRY = Duration.ofSeconds(2);
 
     /** If no node in service announces for this long, the nodes that left are brought back. */
     private static final Duration NO_ANNOUNCER_LIMIT = Duration.ofSeconds(3);
 
     private ServiceGrants() {}
 
+    /** Logs a rejection. */
     public static void onProposalFinished(StepContext step, Command.SetService command, ProposeOutcome outcome) {
-        if (!step.leaderTasks.proposed().equals(Optional.of(command))) {
-            return;
-        }
-        switch (outcome) {
-            case ProposeOutcome.Committed(Outcome.Done _) -> {
-                // The entry arrives through the Raft log. Until then it must not be proposed again.
-            }
-            case ProposeOutcome.Committed(Outcome.Rejected rejection) -> {
-                step.logEvent(
-                        Severity.WARNING,
-                        "service-refused",
-                        "service change rejected node=%s service=%s reason=\"%s\"",
-                        command.node(),
-                        command.service(),
-                        rejection.message());
-                step.leaderTasks = step.leaderTasks.withBlockedUntil(step.now.plus(REJECTED_RETRY));
-            }
-            case ProposeOutcome.NotLeader _, ProposeOutcome.TooNew _, ProposeOutcome.Unknown _ ->
-                step.leaderTasks = step.leaderTasks.withBlockedUntil(step.now.plus(RETRY));
+        if (outcome instanceof ProposeOutcome.Committed(Outcome.Rejected rejection)) {
+            step.logEvent(
+                    Severity.WARNING,
+                    "service-refused",
+                    "service change rejected node=%s service=%s reason=\"%s\"",
+                    command.node(),
+                    command.service(),
+                    rejection.message());
         }
     }
 
     public static void tick(StepContext step) {
-        boolean settled = step.leaderTasks
-                .proposed()
-                .filter(command -> step.log.cluster().inService(command.node()) == (command.service() == Service.IN)
-                        || step.now.reached(step.leaderTasks.blockedUntil()))
-                .isPresent();
-        if (settled) {
-            step.leaderTasks = step.leaderTasks.withProposed(Optional.empty());
-        }
-        boolean leads = step.log.leadership() instanceof Leadership.Leading && step.log.caughtUp();
-        if (!leads || step.leaderTasks.proposed().isPresent() || noRequests(step)) {
+        Proposals.releaseFinished(
+                step,
+                ProposalTopic.SERVICE,
+                Command.SetService.class,
+                command -> step.log.cluster().inService(command.node()) == (command.service() == Service.IN));
+        if (!Proposals.mayPropose(step, ProposalTopic.SERVICE.key()) || noRequests(step)) {
             return;
         }
         List<NodeView> nodes = step.settings.nodes().stream()
                 .map(node -> ClusterViews.view(step.state(), node, step.now))
                 .toList();
         trackAnnouncers(step, nodes);
-        next(step, nodes).ifPresent(command -> {
-            step.leaderTasks = step.leaderTasks.proposing(command, step.now.plus(PROPOSAL_TIMEOUT));
-            step.emit(new NodeEffect.Propose(command));
-        });
+        next(step, nodes).ifPresent(command -> Proposals.propose(step, ProposalTopic.SERVICE.key(), command));
     }
 
     /** The common case: all nodes are in service and none has asked to leave. */

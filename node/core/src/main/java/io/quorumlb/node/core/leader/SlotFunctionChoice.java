@@ -1,11 +1,11 @@
 package io.quorumlb.node.core.leader;
 
-import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.node.core.install.HashFingerprint;
-import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import java.time.Duration;
@@ -22,19 +22,15 @@ public final class SlotFunctionChoice {
 
     private static final int PACKET_MARK_LEVEL = 2;
 
-    /** A proposal that is not applied within this time is repeated. */
-    private static final Duration RETRY = Duration.ofMillis(500);
-
     /** Longer than a newly started node needs to verify its slot functions. */
     private static final Duration FINGERPRINT_WAIT = Duration.ofSeconds(15);
 
     private SlotFunctionChoice() {}
 
     public static void tick(StepContext step) {
-        boolean leads = step.log.leadership() instanceof Leadership.Leading && step.log.caughtUp();
-        if (!leads
+        if (!Proposals.mayPropose(step, ProposalTopic.SLOT_FUNCTION.key())
                 || step.log.cluster().featureLevel() == 0
-                || !step.now.reached(step.leaderTasks.nextClusterSettingsCheck())
+                || !FeatureLevelUpgrade.isSettled(step)
                 || !isUndecided(step.log.cluster())) {
             return;
         }
@@ -43,13 +39,12 @@ public final class SlotFunctionChoice {
                 .filter(function -> function != SlotFunction.PACKET_MARK
                         || step.log.cluster().featureLevel() >= PACKET_MARK_LEVEL);
         if (best.isPresent()) {
-            step.leaderTasks = step.leaderTasks.withNextClusterSettingsCheck(step.now.plus(RETRY));
             step.logEvent(
                     Severity.INFO,
                     "slot-function-proposed",
                     "no traffic is forwarded yet and all nodes verified the cheaper slot function; proposing it function=%s",
                     best.get());
-            step.emit(new NodeEffect.Propose(new Command.SetSlotFunction(best.get())));
+            Proposals.propose(step, ProposalTopic.SLOT_FUNCTION.key(), new Command.SetSlotFunction(best.get()));
         }
     }
 

@@ -1,14 +1,14 @@
 package io.quorumlb.node.core.leader;
 
-import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.generation.HandoverGroup;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.pool.Handovers;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.state.PoolReport;
-import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -41,9 +41,7 @@ public final class TrackingEnds {
     private TrackingEnds() {}
 
     public static void tick(StepContext step) {
-        if (step.log.leadership() instanceof Leadership.Leading
-                && step.log.caughtUp()
-                && step.now.reached(step.leaderTasks.nextHandoverCheck())) {
+        if (Proposals.leads(step) && step.now.reached(step.leaderTasks.nextHandoverCheck())) {
             step.leaderTasks = step.leaderTasks.withNextHandoverCheck(step.now.plus(PERIOD));
             endLearning(step);
             endHandovers(step);
@@ -63,7 +61,8 @@ public final class TrackingEnds {
                 .filter(seen -> step.now.reached(seen.getValue().plus(LEARNING)))
                 .mapToLong(Map.Entry::getKey)
                 .max()
-                .ifPresent(revision -> step.emit(new NodeEffect.Propose(new Command.EndLearning(revision))));
+                .ifPresent(revision ->
+                        Proposals.propose(step, ProposalTopic.LEARNING_END.key(), new Command.EndLearning(revision)));
     }
 
     private static void endHandovers(StepContext step) {
@@ -88,8 +87,10 @@ public final class TrackingEnds {
                 .limit(GROUPS_MAX)
                 .forEach(group -> ending.addAll(group.pools()));
         if (!ending.isEmpty()) {
-            step.emit(new NodeEffect.Propose(
-                    new Command.EndHandovers(ending, cluster.handovers().revision())));
+            Proposals.propose(
+                    step,
+                    ProposalTopic.HANDOVER_END.key(),
+                    new Command.EndHandovers(ending, cluster.handovers().revision()));
         }
     }
 

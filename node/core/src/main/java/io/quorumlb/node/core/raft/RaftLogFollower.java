@@ -13,6 +13,8 @@ import io.quorumlb.node.core.gateway.GatewayAssignment;
 import io.quorumlb.node.core.health.ProbeScheduler;
 import io.quorumlb.node.core.install.FlowReconciler;
 import io.quorumlb.node.core.leader.HealthHistory;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.raft.state.LogHealth;
 import io.quorumlb.node.core.raft.state.LogState;
 import io.quorumlb.node.core.raft.state.LogState.Barrier;
@@ -24,7 +26,6 @@ import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.vip.VipEvents;
 import io.quorumlb.node.core.webhook.WebhookDelivery;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -50,6 +51,8 @@ public final class RaftLogFollower {
             step.log = step.log.with(barrierInFlight(step) ? Barrier.OUTDATED : Barrier.NEEDED, step.now);
             FlowReconciler.onResume(step);
             step.gateways = step.gateways.afterPause(step.now);
+            Proposals.release(step, ProposalTopic.GATEWAYS.key());
+            Proposals.release(step, ProposalTopic.VIP_OWNERSHIP.key());
             ProbeScheduler.onResume(step);
             step.dirty = true;
         }
@@ -234,9 +237,8 @@ public final class RaftLogFollower {
                         before.leadership(),
                         leadership);
             }
-            step.proposals.clear();
+            Proposals.onLeadershipChanged(step);
             step.leaderTasks = step.leaderTasks.afterLeadershipChange();
-            step.gateways = step.gateways.withProposed(Optional.empty());
             step.dirty = true;
         }
     }

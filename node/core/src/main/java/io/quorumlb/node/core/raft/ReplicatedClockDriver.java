@@ -1,11 +1,11 @@
 package io.quorumlb.node.core.raft;
 
-import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.revision.MemberTimers;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.raft.state.ReplicatedClock;
-import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import java.time.Duration;
@@ -16,8 +16,6 @@ import java.util.OptionalLong;
  * timer is due, once per term, and periodically, so that a restarted node extrapolates from a recent value.
  */
 public final class ReplicatedClockDriver {
-    /** A proposal that is not applied within this time is repeated. */
-    private static final Duration RETRY = Duration.ofMillis(500);
 
     private static final Duration REFRESH = Duration.ofMinutes(1);
 
@@ -52,18 +50,16 @@ public final class ReplicatedClockDriver {
     public static void tick(StepContext step) {
         ClusterState cluster = step.log.cluster();
         OptionalLong next = cluster.timers().nextMillis();
-        if (next.isEmpty()
-                || !(step.log.leadership() instanceof Leadership.Leading(long term))
-                || !step.log.caughtUp()
-                || !step.now.reached(step.log.clock().retryAt())) {
+        if (next.isEmpty() || !Proposals.mayPropose(step, ProposalTopic.CLOCK.key())) {
             return;
         }
+        long term = step.log.leadership().term();
         ReplicatedClock clock = step.log.clock();
         long millis = clock.estimate(cluster, step.now);
         boolean old = step.now.since(clock.at()).compareTo(REFRESH) >= 0;
         if (millis >= next.getAsLong() || clock.term() != term || old) {
-            step.log = step.log.with(clock.proposed(term, step.now.plus(RETRY)));
-            step.emit(new NodeEffect.Propose(new Command.AdvanceClock(millis)));
+            step.log = step.log.with(clock.proposedIn(term));
+            Proposals.propose(step, ProposalTopic.CLOCK.key(), new Command.AdvanceClock(millis));
         }
     }
 }

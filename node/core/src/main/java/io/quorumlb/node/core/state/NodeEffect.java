@@ -38,7 +38,7 @@ public sealed interface NodeEffect {
     /** Sends a gossip message, best effort. A queued message may be replaced by the next one. */
     record Gossip(NodeId to, GossipMessage message) implements NodeEffect {}
 
-    /** Proposes a command. Results in {@link NodeEvent.ProposalFinished}. */
+    /** Proposes a command. Only {@code Proposals} emits it. Results in {@link NodeEvent.ProposalFinished}. */
     record Propose(Command command) implements NodeEffect {}
 
     /**

@@ -23,10 +23,10 @@ import io.quorumlb.node.core.install.state.Quarantine;
 import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.leader.state.LeaderTaskState;
 import io.quorumlb.node.core.leader.state.PlanningState;
-import io.quorumlb.node.core.leader.state.Proposal;
 import io.quorumlb.node.core.network.state.KnownNeighbours;
 import io.quorumlb.node.core.network.state.NeighbourView;
 import io.quorumlb.node.core.network.state.NetworkState;
+import io.quorumlb.node.core.proposal.state.ProposalState;
 import io.quorumlb.node.core.raft.state.LogState;
 import io.quorumlb.node.core.raft.state.StateDigestState;
 import io.quorumlb.node.core.report.state.CertificateState;
@@ -40,8 +40,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -60,7 +58,7 @@ public record NodeState(
         Suspicions suspicions,
         RecheckBudget rechecks,
         GossipState gossip,
-        SortedMap<Integer, Proposal> proposals,
+        ProposalState proposals,
         SwitchState datapath,
         NetworkState network,
         KnownNeighbours neighbours,
@@ -74,9 +72,6 @@ public record NodeState(
         CertificateState certificates,
         StateDigestState committed,
         RecentDefects defects) {
-    public NodeState {
-        proposals = Collections.unmodifiableSortedMap(proposals);
-    }
 
     /** Returns the state of a node that has just started. */
     public static NodeState initial(NodeSettings settings, MonotonicTime now) {
@@ -90,7 +85,7 @@ public record NodeState(
                 Suspicions.NONE,
                 new RecheckBudget(new TokenBucket(now), 0),
                 GossipState.initial(settings.incarnation(), now),
-                new TreeMap<>(),
+                ProposalState.NONE,
                 SwitchState.initial(now),
                 NetworkState.initial(now),
                 KnownNeighbours.none(now),

@@ -20,9 +20,9 @@ import io.quorumlb.node.core.install.state.FingerprintState;
 import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.leader.state.LeaderTaskState;
 import io.quorumlb.node.core.leader.state.PlanningState;
-import io.quorumlb.node.core.leader.state.Proposal;
 import io.quorumlb.node.core.network.state.KnownNeighbours;
 import io.quorumlb.node.core.network.state.NetworkState;
+import io.quorumlb.node.core.proposal.state.ProposalState;
 import io.quorumlb.node.core.raft.state.LogState;
 import io.quorumlb.node.core.raft.state.StateDigestState;
 import io.quorumlb.node.core.report.state.CertificateState;
@@ -57,7 +57,7 @@ public final class StepContext {
 
     public IdMap<MemberProbe> probes;
     public ProbeSchedule probeSchedule;
-    public final SortedMap<Integer, Proposal> proposals;
+    public ProposalState proposals;
     public Suspicions suspicions;
     public RecheckBudget rechecks;
     public LogState log;
@@ -112,7 +112,6 @@ public final class StepContext {
         this.now = now;
         this.queueDelay = now.since(state.steppedAt());
         this.schedule = state.schedule();
-        this.proposals = new TreeMap<>(state.proposals());
         load(state);
         this.defects = state.defects().at(now);
         this.dirty = defects.byTask().size() != state.defects().byTask().size();
@@ -126,6 +125,7 @@ public final class StepContext {
         this.suspicions = state.suspicions();
         this.rechecks = state.rechecks();
         this.gossip = state.gossip();
+        this.proposals = state.proposals();
         this.datapath = state.datapath();
         this.network = state.network();
         this.neighbours = state.neighbours();
@@ -219,10 +219,7 @@ public final class StepContext {
         return new Checkpoint(state(), effects.size());
     }
 
-    /**
-     * Reverts state and effects to a checkpoint. Recorded defects stay, and so do proposal markers, which expire by
-     * themselves.
-     */
+    /** Reverts state and effects to a checkpoint. Recorded defects stay. */
     public void rollBack(Checkpoint checkpoint) {
         load(checkpoint.state());
         effects.subList(checkpoint.effects(), effects.size()).clear();

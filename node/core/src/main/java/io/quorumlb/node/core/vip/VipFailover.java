@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.vip;
 
-import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
@@ -14,7 +13,9 @@ import io.quorumlb.node.core.gateway.state.VipFailoverState;
 import io.quorumlb.node.core.gateway.state.VipFailoverState.Unanswered;
 import io.quorumlb.node.core.memo.CheckTimer;
 import io.quorumlb.node.core.memo.DecisionInputs;
-import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalKey;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import java.time.Duration;
@@ -40,8 +41,7 @@ public final class VipFailover {
     /** Limits the rate of Raft entries that forged claims can cause. */
     private static final Duration RENEWAL_DELAY = Duration.ofSeconds(1);
 
-    private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration RETRY = Duration.ofMillis(200);
+    private static final ProposalKey KEY = ProposalTopic.VIP_OWNERSHIP.key();
 
     /** Keeps an entry far below the size limit. The next proposal has the rest. */
     private static final int ASSIGNMENTS_MAX = 10_000;
@@ -59,15 +59,9 @@ public final class VipFailover {
         this.candidates = VipCandidate.all(step);
     }
 
-    /** Allows another proposal soon, whatever the outcome. A committed change allows one at once. */
-    public static void onProposalFinished(StepContext step) {
-        update(step, step.gateways.vipFailover().withBlockedUntil(step.now.plus(RETRY)));
-    }
-
     public static void tick(StepContext step) {
         VipFailoverState state = step.gateways.vipFailover();
-        boolean leads = step.log.leadership() instanceof Leadership.Leading && step.log.caughtUp();
-        if (!leads || step.log.cluster().featureLevel() < Ownership.SINCE) {
+        if (!Proposals.leads(step) || step.log.cluster().featureLevel() < Ownership.SINCE) {
             if (!state.unanswered().isEmpty() || state.proposedFrom().isPresent()) {
                 update(step, VipFailoverState.initial(step.now));
             }
@@ -75,7 +69,7 @@ public final class VipFailover {
         }
         if (step.needsChecks()
                 || !state.unanswered().isEmpty()
-                || !step.now.reached(state.blockedUntil())
+                || Proposals.isInFlight(step, KEY)
                 || NodeRatings.dependOnTime(step)) {
             update(step, state.withNextCheck(state.nextCheck().request()));
         }
@@ -83,10 +77,12 @@ public final class VipFailover {
             return;
         }
         update(step, state.withNextCheck(new CheckTimer(step.now.plus(PERIOD), false)));
-        boolean inFlight = !step.now.reached(state.blockedUntil())
-                && state.proposedFrom().equals(Optional.of(step.log.cluster().ownership()));
+        if (!state.proposedFrom().equals(Optional.of(step.log.cluster().ownership()))) {
+            // A committed change allows the next proposal at once.
+            Proposals.release(step, KEY);
+        }
         // A leader that is cut off commits nothing, but its entries could be committed after the partition.
-        if (!inFlight && NodeRatings.hearsMajority(step)) {
+        if (Proposals.mayPropose(step, KEY) && NodeRatings.hearsMajority(step)) {
             new VipFailover(step).check();
         }
     }
@@ -103,8 +99,8 @@ public final class VipFailover {
         var next =
                 before.with().unanswered(timers).plannedInputs(command.isPresent() ? DecisionInputs.NOTHING : inputs);
         command.ifPresent(proposal -> {
-            next.proposedFrom(Optional.of(cluster.ownership())).blockedUntil(step.now.plus(PROPOSAL_TIMEOUT));
-            step.emit(new NodeEffect.Propose(proposal));
+            next.proposedFrom(Optional.of(cluster.ownership()));
+            Proposals.propose(step, KEY, proposal);
         });
         update(step, next.build());
     }

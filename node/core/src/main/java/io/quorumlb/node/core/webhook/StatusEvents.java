@@ -9,6 +9,8 @@ import io.quorumlb.consensus.webhook.WebhookCommand;
 import io.quorumlb.consensus.webhook.WebhookEvent;
 import io.quorumlb.consensus.webhook.WebhookEventType;
 import io.quorumlb.node.core.leader.state.WebhookTasks;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.report.NodeHealth;
 import io.quorumlb.node.core.report.NodeHealthEvaluator;
 import io.quorumlb.node.core.report.ServiceHealth;
@@ -127,7 +129,10 @@ public final class StatusEvents {
         step.leaderTasks =
                 step.leaderTasks.withWebhooks(new WebhookTasks(tasks.attempts(), step.now.plus(period), unconfirmed));
         if (!confirmed.isEmpty()) {
-            step.emit(new NodeEffect.Propose(new Command.OnWebhooks(new WebhookCommand.RecordStatus(confirmed, 0))));
+            Proposals.propose(
+                    step,
+                    ProposalTopic.STATUS_EVENTS.key(),
+                    new Command.OnWebhooks(new WebhookCommand.RecordStatus(confirmed, 0)));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.webhook;
 
-import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.webhook.DeliveryCounters;
 import io.quorumlb.consensus.webhook.WebhookCommand;
@@ -8,6 +7,8 @@ import io.quorumlb.consensus.webhook.WebhookQueue;
 import io.quorumlb.consensus.webhook.Webhooks;
 import io.quorumlb.node.core.leader.state.WebhookTasks;
 import io.quorumlb.node.core.leader.state.WebhookTasks.Attempt;
+import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -20,7 +21,6 @@ import java.util.TreeMap;
  * is committed before the next is sent.
  */
 public final class WebhookDelivery {
-    private static final Duration PROPOSAL_RETRY = Duration.ofSeconds(1);
     private static final Duration BACKOFF_MIN = Duration.ofSeconds(1);
     private static final Duration BACKOFF_MAX = Duration.ofMinutes(1);
     private static final Duration RETRY_AFTER_MAX = Duration.ofMinutes(10);
@@ -36,9 +36,7 @@ public final class WebhookDelivery {
 
     /** Returns true if there are webhooks and this node serves them. */
     static boolean isResponsible(StepContext step) {
-        return !step.log.cluster().webhooks().isEmpty()
-                && step.log.leadership() instanceof Leadership.Leading
-                && step.log.caughtUp();
+        return !step.log.cluster().webhooks().isEmpty() && Proposals.leads(step);
     }
 
     private static void advance(StepContext step, WebhookQueue queue) {
@@ -65,11 +63,11 @@ public final class WebhookDelivery {
     }
 
     private static void propose(StepContext step, WebhookQueue queue, Attempt.Finished finished) {
-        if (step.now.reached(finished.proposeAt())) {
-            put(step, queue.stream(), finished.proposeAgainAt(step.now.plus(PROPOSAL_RETRY)));
-            step.emit(new NodeEffect.Propose(new Command.OnWebhooks(new WebhookCommand.RecordAttempt(
-                    queue.webhook().name(), queue.stream(), finished.version(), finished.result(), 0))));
-        }
+        Proposals.propose(
+                step,
+                ProposalTopic.WEBHOOK_ATTEMPT.key(queue.stream()),
+                new Command.OnWebhooks(new WebhookCommand.RecordAttempt(
+                        queue.webhook().name(), queue.stream(), finished.version(), finished.result(), 0)));
     }
 
     /** Returns the delay after the last attempt. It doubles with each failure, and jitter shortens it. */
@@ -85,10 +83,9 @@ public final class WebhookDelivery {
     }
 
     public static void onSent(StepContext step, NodeEvent.WebhookSent sent) {
-        put(
-                step,
-                sent.stream(),
-                new Attempt.Finished(sent.version(), sent.result(), sent.retryAfter(), step.now, step.now));
+        put(step, sent.stream(), new Attempt.Finished(sent.version(), sent.result(), sent.retryAfter(), step.now));
+        // The previous request's result must not delay this one.
+        Proposals.release(step, ProposalTopic.WEBHOOK_ATTEMPT.key(sent.stream()));
     }
 
     /** Stores an attempt, and forgets those of deleted webhooks. */

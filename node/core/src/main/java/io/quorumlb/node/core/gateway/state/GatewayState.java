@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.gateway.state;
 
-import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.memo.CheckTimer;
@@ -22,8 +21,6 @@ import java.util.TreeMap;
  * @param advertisedInputs the inputs from which the advertisements were last updated
  * @param nextAdvertisement the time at which the next advertisement is due; empty if all were sent
  * @param nextCheck the timer of the next stability check and plan
- * @param proposed the assignment in flight
- * @param blockedUntil the time after which another may be proposed even if that one was not applied
  * @param nextClaims the time at which this node next claims its VIPs from its peers
  * @param vips this node as an owner of VIPs
  * @param vipFailover the leader's assignment of VIPs
@@ -37,8 +34,6 @@ public record GatewayState(
         DecisionInputs advertisedInputs,
         Optional<MonotonicTime> nextAdvertisement,
         CheckTimer nextCheck,
-        Optional<Command.AssignGateways> proposed,
-        MonotonicTime blockedUntil,
         MonotonicTime nextClaims,
         VipOwnerState vips,
         VipFailoverState vipFailover)
@@ -59,8 +54,6 @@ public record GatewayState(
                 DecisionInputs.NOTHING,
                 Optional.empty(),
                 CheckTimer.at(now),
-                Optional.empty(),
-                now,
                 now,
                 VipOwnerState.initial(now),
                 VipFailoverState.initial(now));
@@ -85,9 +78,5 @@ public record GatewayState(
                         .advertisedInputs(DecisionInputs.NOTHING)
                         .nextAdvertisement(Optional.empty())
                         .build();
-    }
-
-    public GatewayState proposing(Command.AssignGateways command, MonotonicTime until) {
-        return with().proposed(Optional.of(command)).blockedUntil(until).build();
     }
 }

@@ -18,15 +18,13 @@ import java.util.TreeMap;
  * @param plannedInputs the inputs of the last plan that found nothing to do
  * @param unanswered the VIPs that their owner should answer for and does not
  * @param proposedFrom the ownership from which the last proposal was planned
- * @param blockedUntil the time after which another proposal may be planned from that same ownership
  */
 @RecordBuilder
 public record VipFailoverState(
         CheckTimer nextCheck,
         DecisionInputs plannedInputs,
         SortedMap<IpAddress, Unanswered> unanswered,
-        Optional<Ownership> proposedFrom,
-        MonotonicTime blockedUntil)
+        Optional<Ownership> proposedFrom)
         implements VipFailoverStateBuilder.With {
     /** The time since which a VIP has been unanswered at one ownership revision. */
     public record Unanswered(long revision, MonotonicTime since) {}
@@ -36,6 +34,6 @@ public record VipFailoverState(
     }
 
     public static VipFailoverState initial(MonotonicTime now) {
-        return new VipFailoverState(CheckTimer.at(now), DecisionInputs.NOTHING, new TreeMap<>(), Optional.empty(), now);
+        return new VipFailoverState(CheckTimer.at(now), DecisionInputs.NOTHING, new TreeMap<>(), Optional.empty());
     }
 }

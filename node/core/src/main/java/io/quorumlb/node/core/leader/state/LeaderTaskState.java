@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.leader.state;
 
-import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.discovery.state.NameWatch;
@@ -14,18 +13,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The timers and pending proposals of the leader's tasks, except generation proposals.
+ * The timers and observations of the leader's tasks, except planning.
  *
  * @param noGossipQuorumSince the time since which the leader lacks fresh records from a majority; empty if it has them
  *     or does not lead
  * @param nextTransferAt the earliest time of the next leadership transfer
- * @param proposed the service change in flight
- * @param blockedUntil the time after which another may be proposed even if that one was not applied
  * @param noneServingSince the time since which no node in service announces; empty while one does
- * @param nextClusterSettingsCheck the next check of the settings that the cluster chooses itself: feature level and
- *     slot function
- * @param nextTagProposal the earliest time of the next proposal of a connection tag
- * @param nextFailureRecord the earliest time of the next proposal of the failed nodes without gateways
+ * @param nextFeatureLevelCheck the next check for a higher feature level
  * @param nextHandoverCheck the next check of connection handovers and pool upgrades
  * @param dnsNames the state of the pools' DNS names, by pool ID
  * @param learningSince the handover revisions that this leader has seen during UDP learning, with the time
@@ -39,12 +33,8 @@ import java.util.TreeSet;
 public record LeaderTaskState(
         Optional<MonotonicTime> noGossipQuorumSince,
         MonotonicTime nextTransferAt,
-        Optional<Command.SetService> proposed,
-        MonotonicTime blockedUntil,
         Optional<MonotonicTime> noneServingSince,
-        MonotonicTime nextClusterSettingsCheck,
-        MonotonicTime nextTagProposal,
-        MonotonicTime nextFailureRecord,
+        MonotonicTime nextFeatureLevelCheck,
         MonotonicTime nextHandoverCheck,
         IdMap<NameWatch> dnsNames,
         SortedMap<Long, MonotonicTime> learningSince,
@@ -58,9 +48,8 @@ public record LeaderTaskState(
      *
      * @param revision the handover revision of the last change that it covers
      * @param since the start of the wait
-     * @param retryAt the earliest time of another proposal to move them
      */
-    public record ListenerMove(long revision, MonotonicTime since, MonotonicTime retryAt) {}
+    public record ListenerMove(long revision, MonotonicTime since) {}
 
     public LeaderTaskState {
         learningSince = Collections.unmodifiableSortedMap(new TreeMap<>(learningSince));
@@ -73,10 +62,6 @@ public record LeaderTaskState(
                 Optional.empty(),
                 now,
                 Optional.empty(),
-                now,
-                Optional.empty(),
-                now,
-                now,
                 now,
                 now,
                 IdMap.empty(),
@@ -92,7 +77,6 @@ public record LeaderTaskState(
         SortedSet<NodeId> left = new TreeSet<>(steppedDownFor);
         left.addAll(leaderless.keySet());
         return with().noGossipQuorumSince(Optional.empty())
-                .proposed(Optional.empty())
                 .dnsNames(IdMap.empty())
                 .noneServingSince(Optional.empty())
                 .webhooks(webhooks.withUnconfirmed(new TreeSet<>()))
@@ -105,9 +89,5 @@ public record LeaderTaskState(
         return with().noGossipQuorumSince(Optional.empty())
                 .nextTransferAt(again)
                 .build();
-    }
-
-    public LeaderTaskState proposing(Command.SetService command, MonotonicTime until) {
-        return with().proposed(Optional.of(command)).blockedUntil(until).build();
     }
 }

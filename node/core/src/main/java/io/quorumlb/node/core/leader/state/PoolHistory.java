@@ -78,9 +78,8 @@ public record PoolHistory(
      *
      * @param generation the number of the generation that waits for it
      * @param since the time of its first proposal
-     * @param retryAt the earliest time of another proposal
      */
-    public record Preparation(long generation, MonotonicTime since, MonotonicTime retryAt) {}
+    public record Preparation(long generation, MonotonicTime since) {}
 
     /**
      * A plan and its inputs.

@@ -30,15 +30,9 @@ public record WebhookTasks(SortedMap<Long, Attempt> attempts, MonotonicTime obse
          *
          * @param version the queue's version when it was sent
          * @param retryAfter the delay that the receiver has requested
-         * @param proposeAt the time at which to propose the result, unless it is committed by then
          */
-        record Finished(
-                long version, DeliveryResult result, Duration retryAfter, MonotonicTime at, MonotonicTime proposeAt)
-                implements Attempt {
-            public Finished proposeAgainAt(MonotonicTime time) {
-                return new Finished(version, result, retryAfter, at, time);
-            }
-        }
+        record Finished(long version, DeliveryResult result, Duration retryAfter, MonotonicTime at)
+                implements Attempt {}
     }
 
     public WebhookTasks {

@@ -1,4 +1,4 @@
-/** The planning history and the leader's pending proposals. */
+/** The planning history and the state of the leader's other tasks. */
 @NullMarked
 package io.quorumlb.node.core.leader.state;
 

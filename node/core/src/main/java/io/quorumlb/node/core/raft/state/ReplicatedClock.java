@@ -8,22 +8,19 @@ import io.quorumlb.node.core.time.MonotonicTime;
  *
  * @param at the local time at which this node first saw the current value
  * @param term the term in which this node last advanced the clock as leader; -1 if never
- * @param retryAt the earliest time at which it may advance the clock again
  */
-public record ReplicatedClock(MonotonicTime at, long term, MonotonicTime retryAt) {
+public record ReplicatedClock(MonotonicTime at, long term) {
     public static ReplicatedClock initial(MonotonicTime now) {
-        return new ReplicatedClock(now, -1, now);
+        return new ReplicatedClock(now, -1);
     }
 
     /** Returns the clock after new entries were applied. */
     public ReplicatedClock advanced(ClusterState old, ClusterState next, MonotonicTime now) {
-        return next.requests().clockMillis() == old.requests().clockMillis()
-                ? this
-                : new ReplicatedClock(now, term, retryAt);
+        return next.requests().clockMillis() == old.requests().clockMillis() ? this : new ReplicatedClock(now, term);
     }
 
-    public ReplicatedClock proposed(long inTerm, MonotonicTime next) {
-        return new ReplicatedClock(at, inTerm, next);
+    public ReplicatedClock proposedIn(long inTerm) {
+        return new ReplicatedClock(at, inTerm);
     }
 
     /** Returns the replicated clock plus the local time elapsed since it was seen, in milliseconds since the epoch. */
