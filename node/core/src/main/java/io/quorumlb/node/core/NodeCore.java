@@ -68,7 +68,7 @@ public final class NodeCore {
         var step = new StepContext(state, now);
         if (slept.compareTo(paused) > 0) {
             // Nothing was queued during the sleep, except in the sockets of a paused process.
-            step.queueDelay = step.queueDelay.minus(slept.minus(paused));
+            step.shortenQueueDelay(slept.minus(paused));
         }
         // Pauses come first: the events may have been queued during one and must not be taken as fresh.
         RaftLogFollower.detectPause(step, paused);
@@ -96,7 +96,9 @@ public final class NodeCore {
     private static void receive(StepContext step, NodeEvent event) {
         // Probe results are frequent and trigger planning only if they change a member's health. Raft log changes set
         // the dirty flag.
-        step.inputReceived |= event instanceof NodeEvent.GossipReceived || event instanceof NodeEvent.ProposalFinished;
+        if (event instanceof NodeEvent.GossipReceived || event instanceof NodeEvent.ProposalFinished) {
+            step.markInputReceived();
+        }
         switch (event) {
             case NodeEvent.Tick _ -> {
                 // The tasks check their own timers.
@@ -148,7 +150,8 @@ public final class NodeCore {
             case NodeEvent.NameResolved resolved -> DnsDiscovery.onResolved(step, resolved);
             case NodeEvent.PeerPathProbed(var node, boolean responded) ->
                 PeerPathProbe.onProbeResult(step, node, responded);
-            case NodeEvent.AttachmentsChanged(var segments) -> step.settings = step.settings.withSegments(segments);
+            case NodeEvent.AttachmentsChanged(var segments) ->
+                step.setSettings(step.settings().withSegments(segments));
             case NodeEvent.NetworkRead(NetworkView view) -> NetworkPolling.onNetworkRead(step, view);
             case NodeEvent.NeighbourUpdates(var updates) -> {
                 AddressClaims.onUpdates(step, updates);
@@ -156,9 +159,10 @@ public final class NodeCore {
             }
             case NodeEvent.NeighbourRequestsNotSent(var requests) -> AddressClaims.onRequestsNotSent(step, requests);
             case NodeEvent.CertificatesChecked(var seen, var wall) -> {
-                CertificateState certificates = CertificateState.of(step.settings.self(), seen, wall);
-                step.dirty |= !step.certificates.equals(certificates);
-                step.certificates = certificates;
+                CertificateState certificates =
+                        CertificateState.of(step.settings().self(), seen, wall);
+                step.markDirtyIf(!step.certificates().equals(certificates));
+                step.setCertificates(certificates);
             }
             case NodeEvent.AnnouncementRead(boolean announced, String problem) ->
                 RouteAnnouncement.onAnnouncerResult(step, announced, problem);

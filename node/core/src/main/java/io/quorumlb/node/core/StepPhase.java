@@ -67,8 +67,8 @@ enum StepPhase {
     /**
      * Proposes Raft entries on the leader; followers only update the history that they would need as leader. A pool
      * has one proposal in flight, so planning, which handles health and configuration, comes before pool upgrades and
-     * handovers. Pool upgrades and tracking share the timer that the handover task resets. The datapath probe precedes the gateway
-     * assignment, which uses its list of silent nodes and updates the ratings for the VIP assignment.
+     * handovers. The datapath probe precedes the gateway assignment, which uses its list of silent nodes and updates
+     * the ratings for the VIP assignment.
      */
     PROPOSE(
             new Task("member timers", ReplicatedClockDriver::tick),

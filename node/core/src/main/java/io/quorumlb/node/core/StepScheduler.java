@@ -88,57 +88,61 @@ final class StepScheduler {
     /** Returns true if the tasks must run, now that the events have been handled. */
     static boolean tasksAreDue(StepContext step, Urgency urgency) {
         return urgency != Urgency.CONFIRMATION
-                || step.now.reached(step.schedule.wakeAt())
-                || step.dirty
-                || !step.peerRequests.isEmpty()
-                || !step.missingRecords.isEmpty()
-                || !step.schedule.idle()
+                || step.now.reached(step.schedule().wakeAt())
+                || step.dirty()
+                || !step.peerRequests().isEmpty()
+                || !step.missingRecords().isEmpty()
+                || !step.schedule().idle()
                 || isWaiting(step);
     }
 
     /** Schedules the next step after one that ran the tasks. */
     static void onTasksRan(StepContext step, Urgency urgency) {
-        StepSchedule before = step.schedule;
+        StepSchedule before = step.schedule();
         boolean endsActivity = !before.idle() && step.now.reached(before.activeUntil());
-        if (urgency == Urgency.CHANGE || step.dirty || isWaiting(step) || (endsActivity && suspectsMember(step))) {
+        if (urgency == Urgency.CHANGE || step.dirty() || isWaiting(step) || (endsActivity && suspectsMember(step))) {
             schedule(step, step.now.plus(ACTIVE_FOR), Optional.empty(), step.now);
         } else {
             Optional<Duration> slack =
-                    endsActivity ? Optional.of(slack(step.log.cluster().model())) : before.timerSlack();
+                    endsActivity ? Optional.of(slack(step.log().cluster().model())) : before.timerSlack();
             schedule(step, before.activeUntil(), slack, step.now);
         }
     }
 
     /** Schedules the next step after one that skipped the tasks. A heartbeat may have extended a peer's timeout. */
     static void onTasksSkipped(StepContext step) {
-        schedule(step, step.schedule.activeUntil(), step.schedule.timerSlack(), step.schedule.tasksRanAt());
+        schedule(
+                step,
+                step.schedule().activeUntil(),
+                step.schedule().timerSlack(),
+                step.schedule().tasksRanAt());
     }
 
     private static void schedule(
             StepContext step, MonotonicTime activeUntil, Optional<Duration> slack, MonotonicTime tasksRanAt) {
-        MonotonicTime wakeAt = step.continues ? step.now : tasksRanAt.plus(slack.orElse(ACTIVE_PERIOD));
+        MonotonicTime wakeAt = step.continues() ? step.now : tasksRanAt.plus(slack.orElse(ACTIVE_PERIOD));
         if (slack.isPresent()) {
-            wakeAt = wakeAt.min(step.gossip.nextHeartbeat());
+            wakeAt = wakeAt.min(step.gossip().nextHeartbeat());
             wakeAt = PeerPathProbe.nextTimeout(step).map(wakeAt::min).orElse(wakeAt);
         }
-        step.schedule = new StepSchedule(activeUntil, slack, tasksRanAt, wakeAt);
+        step.setSchedule(new StepSchedule(activeUntil, slack, tasksRanAt, wakeAt));
     }
 
     /** Returns true if the node waits for a leader, a peer, its switch, room for probes or the retry of a failed task. */
     private static boolean isWaiting(StepContext step) {
-        return !step.log.caughtUp()
-                || step.log.isLeaderless()
-                || !step.gateways.paths().isEmpty()
-                || step.gossip.peers().values().stream().anyMatch(PeerRecord::isBehind)
-                || step.datapath.verified().isEmpty()
-                || step.datapath.readAgainAt().isPresent()
-                || !step.probeSchedule.backlog().isEmpty()
-                || !step.defects.byTask().isEmpty();
+        return !step.log().caughtUp()
+                || step.log().isLeaderless()
+                || !step.gateways().paths().isEmpty()
+                || step.gossip().peers().values().stream().anyMatch(PeerRecord::isBehind)
+                || step.datapath().verified().isEmpty()
+                || step.datapath().readAgainAt().isPresent()
+                || !step.probeSchedule().backlog().isEmpty()
+                || !step.defects().byTask().isEmpty();
     }
 
     /** Returns true if a member may need fast probes. A suspicion begins with a change, so an idle node has none. */
     private static boolean suspectsMember(StepContext step) {
-        return !step.suspicions.byMember().isEmpty() || FAILING.anyIn(step.probes);
+        return !step.suspicions().byMember().isEmpty() || FAILING.anyIn(step.probes());
     }
 
     private static Duration slack(Model model) {

@@ -110,7 +110,7 @@ class ContainmentTest {
     void failedTaskIsRolledBackReportedAndForgottenLater() {
         var step = new StepContext(cluster.node(ClusterFixture.N1).state(), cluster.now());
         Containment.task(step, "example", failing -> {
-            failing.datapath = failing.datapath.invalidated();
+            failing.setDatapath(failing.datapath().invalidated());
             failing.emit(new NodeEffect.ReadSwitch());
             throw new IllegalStateException("injected");
         });

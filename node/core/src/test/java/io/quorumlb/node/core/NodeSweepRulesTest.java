@@ -77,7 +77,7 @@ class NodeSweepRulesTest {
 
     private static NodeState with(NodeState state, LogState log) {
         var step = new StepContext(state, state.steppedAt());
-        step.log = log;
+        step.setLog(log);
         return step.state();
     }
 

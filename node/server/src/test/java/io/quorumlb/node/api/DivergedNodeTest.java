@@ -52,8 +52,8 @@ class DivergedNodeTest {
         try (StandaloneNode node = StandaloneNode.leading()) {
             var now = new MonotonicTime(System.nanoTime());
             var step = new StepContext(node.watch.current(), now);
-            step.log = step.log.with(new Leadership.Leading(1), now).with(LogState.Barrier.PASSED, now);
-            step.committed = step.committed.withMismatch(difference);
+            step.setLog(step.log().with(new Leadership.Leading(1), now).with(LogState.Barrier.PASSED, now));
+            step.setCommitted(step.committed().withMismatch(difference));
             return step.state();
         }
     }

@@ -117,7 +117,7 @@ enum LargeManifest {
 
     static NodeState with(NodeState node, ClusterState cluster) {
         var step = new StepContext(node, NOW);
-        step.log = step.log.with(node.appliedIndex() + 1, cluster);
+        step.setLog(step.log().with(node.appliedIndex() + 1, cluster));
         return step.state();
     }
 

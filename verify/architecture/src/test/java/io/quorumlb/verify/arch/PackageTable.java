@@ -207,7 +207,8 @@ final class PackageTable {
         coreLogic("gossip", "health", "report");
         coreLogic("discovery", "proposal", "report");
         coreLogic("webhook", "proposal", "report");
-        coreLogic("raft", "proposal", "discovery", "webhook", "gateway", "health", "install", "leader", "vip");
+        coreLogic(
+                "raft", "proposal", "discovery", "webhook", "gateway", "gossip", "health", "install", "leader", "vip");
         coreLogic("query", "webhook", "forwarding", "leader", "network", "report");
         pure("node.core", with(new String[] {"node.core"}, OUTSIDE_CORE));
 

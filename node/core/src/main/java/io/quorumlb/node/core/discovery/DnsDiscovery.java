@@ -56,7 +56,7 @@ public final class DnsDiscovery {
             store(step, IdMap.empty());
             return;
         }
-        Model model = step.log.cluster().model();
+        Model model = step.log().cluster().model();
         IdMap<NameWatch> watches = current(step, model);
         List<Integer> due = new ArrayList<>();
         for (Pool pool : WITH_DNS.values(model.pools())) {
@@ -74,7 +74,7 @@ public final class DnsDiscovery {
 
     /** Drops the state and the proposal of every source that has changed. */
     private static IdMap<NameWatch> current(StepContext step, Model model) {
-        IdMap<NameWatch> watches = step.leaderTasks.dnsNames();
+        IdMap<NameWatch> watches = step.leaderTasks().dnsNames();
         IdMap<NameWatch> kept = watches;
         for (var entry : watches.entrySet()) {
             if (!model.pools()
@@ -115,13 +115,13 @@ public final class DnsDiscovery {
     /** Records a result, unless its query belongs to an earlier term or source. */
     public static void onResolved(StepContext step, NodeEvent.NameResolved event) {
         int poolId = event.query().poolId();
-        IdMap<NameWatch> watches = step.leaderTasks.dnsNames();
+        IdMap<NameWatch> watches = step.leaderTasks().dnsNames();
         watches.find(poolId)
                 .filter(watch ->
                         watch.askedAt().equals(Optional.of(event.query().askedAt()))
                                 && watch.source().equals(event.query().source()))
                 .ifPresent(watch -> {
-                    SortedSet<MemberKey> members = step.log.cluster().model().presentMembersOf(poolId).stream()
+                    SortedSet<MemberKey> members = step.log().cluster().model().presentMembersOf(poolId).stream()
                             .filter(member -> member.discovery().isPresent() && !member.is(Discovery.State.REMOVED))
                             .map(Member::key)
                             .collect(Collectors.toCollection(TreeSet::new));
@@ -130,7 +130,7 @@ public final class DnsDiscovery {
     }
 
     private static NameWatch plan(StepContext step, Pool pool, NameWatch watch) {
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         String problem = cluster.discoveryProblems().getOrDefault(pool.id(), "");
         var inputs = new NameWatch.PlanInputs(
                 cluster.revision(),
@@ -155,13 +155,13 @@ public final class DnsDiscovery {
     }
 
     private static SortedMap<Integer, Health> health(StepContext step, Pool pool) {
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         var observations = new Observations(step.state(), step.now);
         SortedMap<Integer, Health> health = new TreeMap<>();
         for (Member member : cluster.model().presentMembersOf(pool.id())) {
             cluster.heldHealth(member.id())
                     .or(() -> switch (Verdicts.decide(
-                            observations.of(member.id()), step.settings.voters(), pool.monitor())) {
+                            observations.of(member.id()), step.settings().voters(), pool.monitor())) {
                         case Verdict.Up _ -> Optional.of(Health.UP);
                         case Verdict.Down _ -> Optional.of(Health.DOWN);
                         case Verdict.Undecided _ -> Optional.empty();
@@ -172,14 +172,14 @@ public final class DnsDiscovery {
     }
 
     private static void store(StepContext step, IdMap<NameWatch> watches) {
-        if (!watches.equals(step.leaderTasks.dnsNames())) {
-            step.leaderTasks = step.leaderTasks.withDnsNames(watches);
+        if (!watches.equals(step.leaderTasks().dnsNames())) {
+            step.setDnsNames(watches);
         }
     }
 
     /** Logs the discovery problems that have begun, changed or ended. */
     public static void onLogAdvanced(StepContext step, ClusterState old, ClusterState cluster) {
-        if (!step.log.caughtUp()) {
+        if (!step.log().caughtUp()) {
             return;
         }
         for (int id : cluster.discoveryProblems().changedSince(old.discoveryProblems())) {

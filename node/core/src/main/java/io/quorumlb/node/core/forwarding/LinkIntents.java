@@ -42,14 +42,14 @@ final class LinkIntents {
 
     static Links desired(StepContext step, SwitchSnapshot snapshot, SortedMap<IpFamily, MacAddress> nextHops) {
         var intents = new LinkIntents(step, snapshot, nextHops);
-        Set<Attachment> used = new LinkedHashSet<>(List.of(step.settings.uplink()));
-        step.log.cluster().model().segments().values().stream()
-                .flatMap(segment -> Stream.ofNullable(step.settings.segments().get(segment.name())))
+        Set<Attachment> used = new LinkedHashSet<>(List.of(step.settings().uplink()));
+        step.log().cluster().model().segments().values().stream()
+                .flatMap(segment -> Stream.ofNullable(step.settings().segments().get(segment.name())))
                 .forEach(used::add);
-        boolean vlanAware = step.log.cluster().featureLevel() >= VLAN_LEVEL;
+        boolean vlanAware = step.log().cluster().featureLevel() >= VLAN_LEVEL;
         return new Links(
                 vlanAware,
-                step.settings.segments().values().stream()
+                step.settings().segments().values().stream()
                         .filter(link -> vlanAware && !link.shared() && !used.contains(link))
                         .distinct()
                         .flatMap(link -> SwitchIntents.port(step, snapshot, link).stream())
@@ -62,8 +62,8 @@ final class LinkIntents {
 
     /** Returns a link's routes through another router than its default one, and the more specific routes inside them. */
     private List<ClientRoute> routes(Attachment link, Port port) {
-        Model model = step.log.cluster().model();
-        HostRoutes host = step.network.view().map(NetworkView::hostRoutes).orElse(HostRoutes.NONE);
+        Model model = step.log().cluster().model();
+        HostRoutes host = step.network().view().map(NetworkView::hostRoutes).orElse(HostRoutes.NONE);
         SortedMap<InterfacePrefix, Optional<IpAddress>> all = new TreeMap<>(host.on(link.interfaceName()));
         // A route through the cluster's own address would send a reply in a circle.
         all.values()
@@ -75,8 +75,8 @@ final class LinkIntents {
         if (all.values().stream().allMatch(Optional::isEmpty)) {
             return List.of();
         }
-        Collection<IpAddress> defaults = link.equals(step.settings.uplink())
-                ? AttachmentCheck.nextHops(step.settings, model).values()
+        Collection<IpAddress> defaults = link.equals(step.settings().uplink())
+                ? AttachmentCheck.nextHops(step.settings(), model).values()
                 : List.of();
         SortedMap<InterfacePrefix, MacAddress> installed = ReadBack.routeMacs(snapshot.sharedFlows(), port.number());
         List<ClientRoute> routes = new ArrayList<>();
@@ -97,7 +97,7 @@ final class LinkIntents {
                         prefix,
                         gateway.flatMap(address -> defaults.contains(address)
                                 ? nextHop
-                                : step.neighbours
+                                : step.neighbours()
                                         .mac(link.interfaceName(), address)
                                         .or(() -> Optional.ofNullable(installed.get(prefix))
                                                 .filter(mac -> !nextHop.equals(Optional.of(mac)))))));

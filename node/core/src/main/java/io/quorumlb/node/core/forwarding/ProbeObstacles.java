@@ -48,16 +48,16 @@ public final class ProbeObstacles {
     }
 
     private static Optional<String> checkRoute(StepContext step, Member member, IpAddress source) {
-        step.network = step.network.with(Optional.empty());
+        NetworkPolling.clearSendFailure(step);
         if (ProbeRoute.to(step, member, source).isEmpty()) {
-            return step.network
+            return step.network()
                     .sendFailure()
                     .map(failure -> failure.error())
                     .or(() -> Optional.of("the switch has no path yet for probes of the VIPs at this member"));
         }
         return ProbeRoute.lacksMac(step, member.id())
                 ? Optional.of("no ARP/ND response from %s, so the VIPs cannot be probed at its MAC address"
-                        .formatted(step.log.cluster().model().nextHop(member)))
+                        .formatted(step.log().cluster().model().nextHop(member)))
                 : Optional.empty();
     }
 

@@ -41,15 +41,15 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
      * failure counts: see {@link #counts}.
      */
     public static Optional<ProbeRoute> to(StepContext step, Member member, IpAddress source) {
-        Model model = step.log.cluster().model();
-        SortedSet<IpAddress> vips = vips(step.log.cluster(), member);
+        Model model = step.log().cluster().model();
+        SortedSet<IpAddress> vips = vips(step.log().cluster(), member);
         Optional<Segment> segment = model.segments().find(member.segmentId());
         Optional<MacAddress> mac =
                 vips.isEmpty() ? Optional.empty() : segment.flatMap(found -> VipProbePaths.mac(step, found, member));
         if (segment.isEmpty() || mac.isEmpty()) {
             return Optional.of(new ProbeRoute(source, List.of()));
         }
-        return step.datapath
+        return step.datapath()
                 .snapshot()
                 .flatMap(snapshot -> installed(step, snapshot, segment.get(), member, mac.get(), vips))
                 .map(found -> new ProbeRoute(source, found));
@@ -62,10 +62,10 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
 
     /** Returns true if the member is probed at its VIPs, and its MAC address is unknown. */
     static boolean lacksMac(StepContext step, int memberId) {
-        Model model = step.log.cluster().model();
+        Model model = step.log().cluster().model();
         return model.members()
                 .find(memberId)
-                .filter(member -> !vips(step.log.cluster(), member).isEmpty())
+                .filter(member -> !vips(step.log().cluster(), member).isEmpty())
                 .flatMap(member -> model.segments()
                         .find(member.segmentId())
                         .filter(segment ->
@@ -90,7 +90,7 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
             Member member,
             MacAddress mac,
             SortedSet<IpAddress> vips) {
-        Forwarding mode = step.log.cluster().model().forwardingOf(member.poolId());
+        Forwarding mode = step.log().cluster().model().forwardingOf(member.poolId());
         if (!snapshot.ports().containsKey(ProbeNetwork.INTERFACE)) {
             return blocked(
                     step,
@@ -98,7 +98,7 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
                             .formatted(ProbeNetwork.INTERFACE, mode.label()));
         }
         Optional<Attachment> attachment =
-                Optional.ofNullable(step.settings.segments().get(segment.name()));
+                Optional.ofNullable(step.settings().segments().get(segment.name()));
         Optional<Port> port = attachment.flatMap(link -> SwitchIntents.port(step, snapshot, link));
         if (port.isEmpty()) {
             return Optional.empty();
@@ -112,7 +112,7 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
                         "segment %s has no %s gateway address for this node, which the health checks of %s pools need on a shared link: add one with 'lbctl segment set'"
                                 .formatted(segment.name(), vip.family().label(), mode.label()));
             }
-            if (!AddressRedirects.reachesSwitch(step.network.view(), attachment.orElseThrow(), source.get())) {
+            if (!AddressRedirects.reachesSwitch(step.network().view(), attachment.orElseThrow(), source.get())) {
                 // The replies would go to the host's network stack, which does not have the address.
                 return Optional.empty();
             }
@@ -126,17 +126,17 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
     }
 
     private static Optional<IpAddress> inTunnel(StepContext step, SwitchSnapshot snapshot, Tunnels.Probe probe) {
-        return step.datapath
+        return step.datapath()
                 .compared()
-                .or(step.datapath::verified)
+                .or(step.datapath()::verified)
                 .flatMap(SwitchIntent::tunnels)
-                .flatMap(tunnels ->
-                        TunnelProbeFlows.installedStandIn(snapshot, step.settings.conntrackZones(), tunnels, probe));
+                .flatMap(tunnels -> TunnelProbeFlows.installedStandIn(
+                        snapshot, step.settings().conntrackZones(), tunnels, probe));
     }
 
     private static Optional<List<ProbeTarget.Vip>> blocked(StepContext step, String reason) {
         // A switch that has just restarted may not have created its ports yet.
-        if (!step.datapath.outage().isRecent(step.now)) {
+        if (!step.datapath().outage().isRecent(step.now)) {
             NetworkPolling.onSendFailure(step, reason);
         }
         return Optional.empty();

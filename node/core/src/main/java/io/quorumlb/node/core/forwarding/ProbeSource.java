@@ -29,11 +29,11 @@ public sealed interface ProbeSource {
      * on the segment: after a full restart every node would otherwise report every member down.
      */
     static ProbeSource of(StepContext step, Member member) {
-        Segment segment = step.log.cluster().model().segments().get(member.segmentId());
+        Segment segment = step.log().cluster().model().segments().get(member.segmentId());
         if (segment == null) {
             return new Unavailable("the member's segment was deleted");
         }
-        Attachment attachment = step.settings.segments().get(segment.name());
+        Attachment attachment = step.settings().segments().get(segment.name());
         if (attachment == null) {
             return new Unattached("node.yaml has no link to segment " + segment.name());
         }
@@ -42,10 +42,10 @@ public sealed interface ProbeSource {
         if (prefix.isEmpty()) {
             return new Unattached("segment %s has no %s network".formatted(segment.name(), family.label()));
         }
-        Optional<SwitchSnapshot> snapshot = step.datapath.snapshot();
+        Optional<SwitchSnapshot> snapshot = step.datapath().snapshot();
         if (snapshot.isEmpty()) {
             return new Unavailable(
-                    "the switch is unavailable: " + step.datapath.dump().failure());
+                    "the switch is unavailable: " + step.datapath().dump().failure());
         }
         Optional<Port> port = SwitchIntents.port(step, snapshot.get(), attachment);
         if (port.isEmpty()) {

@@ -36,7 +36,7 @@ public final class ReplicationPaths {
      */
     static Optional<Replication> desired(
             StepContext step, SortedMap<String, SegmentPort> ports, List<ServedListener> listeners) {
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         if (cluster.connectionTag().isEmpty()) {
             return Optional.of(LOCAL_ONLY).filter(_ -> cluster.featureLevel() > 0 && mayNeedTable(listeners));
         }
@@ -44,10 +44,10 @@ public final class ReplicationPaths {
         List<Replication.Peer> receivers = new ArrayList<>();
         List<Replication.Peer> senders = new ArrayList<>();
         for (NodeId node : cluster.nodeLinks().keySet()) {
-            if (!node.equals(step.settings.self())) {
+            if (!node.equals(step.settings().self())) {
                 List<Replication.Peer> paths = paths(cluster, node, segments, ports);
                 senders.addAll(paths);
-                if (!step.datapath.table().deadReceivers().contains(node)) {
+                if (!step.datapath().table().deadReceivers().contains(node)) {
                     paths.stream().findFirst().ifPresent(receivers::add);
                 }
             }
@@ -56,9 +56,9 @@ public final class ReplicationPaths {
                 cluster.connectionTag().getAsLong(),
                 receivers,
                 senders.stream().distinct().toList(),
-                step.datapath.table().filling(),
-                step.settings.datapath() == DatapathType.SYSTEM
-                        && step.network
+                step.datapath().table().filling(),
+                step.settings().datapath() == DatapathType.SYSTEM
+                        && step.network()
                                 .view()
                                 .filter(NetworkView::conntrackCrowded)
                                 .isPresent()));
@@ -82,11 +82,12 @@ public final class ReplicationPaths {
     /** Returns a port on which this node exchanges copies and whose link is down; empty if there is none. */
     public static Optional<String> portWithoutCarrier(StepContext step) {
         // Nodes prefer the same segments, so they send on the link on which they receive.
-        return step.settings.segments().entrySet().stream()
-                .filter(link -> step.datapath.setup().isLinkDown(link.getValue().port()))
-                .filter(link -> byPreference(step.log.cluster().model()).stream()
+        return step.settings().segments().entrySet().stream()
+                .filter(link ->
+                        step.datapath().setup().isLinkDown(link.getValue().port()))
+                .filter(link -> byPreference(step.log().cluster().model()).stream()
                         .map(Segment::name)
-                        .filter(step.settings.segments()::containsKey)
+                        .filter(step.settings().segments()::containsKey)
                         .findFirst()
                         .equals(Optional.of(link.getKey())))
                 .map(link -> link.getValue().port())

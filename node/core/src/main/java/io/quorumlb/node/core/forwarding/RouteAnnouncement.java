@@ -10,6 +10,7 @@ import io.quorumlb.node.core.forwarding.state.RouteState;
 import io.quorumlb.node.core.forwarding.state.RouteState.Desired;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.network.AttachmentCheck;
+import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.report.state.BgpSession;
@@ -45,8 +46,8 @@ public final class RouteAnnouncement {
     private RouteAnnouncement() {}
 
     public static void onAnnouncerResult(StepContext step, boolean accepted, String problem) {
-        RouteState before = step.announcement;
-        step.announcement = before.withAnnouncerResult(accepted, problem);
+        RouteState before = step.announcement();
+        step.setAnnouncement(before.withAnnouncerResult(accepted, problem));
         logChange(step, before);
         boolean changed = before.desired() != Desired.UNDECIDED
                 && problem.isEmpty()
@@ -55,31 +56,31 @@ public final class RouteAnnouncement {
                         .isPresent();
         if (changed) {
             // Observe the new routes now instead of at the next poll.
-            step.network = step.network.withNextRead(step.now);
+            NetworkPolling.pollNow(step);
         }
         if (!before.problem().equals(problem) && !problem.isEmpty()) {
             step.logEvent(Severity.WARNING, "announcer-problem", "route announcer failed: %s", problem);
-            step.dirty = true;
+            step.markDirty();
         }
     }
 
     /** Takes BIRD's exports from the latest network poll and compares them with the committed configuration. */
     private static void observe(StepContext step) {
-        RouteState before = step.announcement;
-        Optional<RouteExports> exports = step.network.view().flatMap(NetworkView::routes);
+        RouteState before = step.announcement();
+        Optional<RouteExports> exports = step.network().view().flatMap(NetworkView::routes);
         RouteReport report = RouteGaps.report(
-                step.settings,
-                step.log.cluster(),
+                step.settings(),
+                step.log().cluster(),
                 exports.orElseGet(() -> RouteExports.all(before.vips())),
                 before.owned());
-        step.announcement = before.with().exports(exports).report(report).build();
-        step.dirty |= !report.equals(before.report());
+        step.setAnnouncement(before.with().exports(exports).report(report).build());
+        step.markDirtyIf(!report.equals(before.report()));
         logSessions(step, before.report().sessions(), report.sessions());
         logChange(step, before);
     }
 
     private static void logChange(StepContext step, RouteState before) {
-        boolean announced = step.announcement.exportsRoutes();
+        boolean announced = step.announcement().exportsRoutes();
         if (before.exportsRoutes() != announced) {
             step.logEvent(
                     Severity.INFO,
@@ -87,7 +88,7 @@ public final class RouteAnnouncement {
                     "routes %s vips=%s",
                     announced ? "announced" : "withdrawn",
                     before.vips());
-            step.dirty = true;
+            step.markDirty();
         }
     }
 
@@ -109,29 +110,29 @@ public final class RouteAnnouncement {
 
     public static void tick(StepContext step) {
         decide(step);
-        if (!step.settings.bgp()) {
+        if (!step.settings().bgp()) {
             return;
         }
         // The watchdog acts if the route lease is not renewed. A node that has just resumed from a pause, or is
         // changing its switch, does not renew it until its tables are verified again.
-        boolean verified = step.log.caughtUp() && step.datapath.verified().isPresent();
+        boolean verified = step.log().caughtUp() && step.datapath().verified().isPresent();
         Optional<NodeEffect> leaseEffect =
-                step.announcement.desired() == Desired.UNDECIDED ? startupLeaseEffect(step) : Optional.empty();
-        if (leaseEffect.isPresent() && step.now.reached(step.announcement.nextRenewal())) {
-            step.announcement = step.announcement.renewed(step.now.plus(PERIOD));
+                step.announcement().desired() == Desired.UNDECIDED ? startupLeaseEffect(step) : Optional.empty();
+        if (leaseEffect.isPresent() && step.now.reached(step.announcement().nextRenewal())) {
+            step.setAnnouncement(step.announcement().renewed(step.now.plus(PERIOD)));
             step.emit(leaseEffect.get());
             return;
         }
-        boolean silent = step.announcement.desired() == Desired.UNDECIDED
-                || (step.announcement.desired() == Desired.ANNOUNCE && !verified);
-        if (silent || !step.now.reached(step.announcement.nextRenewal())) {
+        boolean silent = step.announcement().desired() == Desired.UNDECIDED
+                || (step.announcement().desired() == Desired.ANNOUNCE && !verified);
+        if (silent || !step.now.reached(step.announcement().nextRenewal())) {
             return;
         }
-        step.announcement = step.announcement.renewed(step.now.plus(PERIOD));
+        step.setAnnouncement(step.announcement().renewed(step.now.plus(PERIOD)));
         step.emit(
-                step.announcement.desired() == Desired.ANNOUNCE
-                        ? new NodeEffect.Announce(step.announcement.vips())
-                        : new NodeEffect.Withdraw(step.announcement.reason()));
+                step.announcement().desired() == Desired.ANNOUNCE
+                        ? new NodeEffect.Announce(step.announcement().vips())
+                        : new NodeEffect.Withdraw(step.announcement().reason()));
     }
 
     /**
@@ -146,11 +147,11 @@ public final class RouteAnnouncement {
      * </ul>
      */
     private static Optional<NodeEffect> startupLeaseEffect(StepContext step) {
-        boolean leaderless = !step.log.caughtUp() && step.log.frozen(step.now);
-        boolean awaitsFingerprint = step.log.caughtUp()
-                && !step.fingerprint.accepted()
-                && step.fingerprint.problem().isEmpty();
-        boolean forwards = step.datapath.snapshot().filter(ReadBack::hasPools).isPresent();
+        boolean leaderless = !step.log().caughtUp() && step.log().frozen(step.now);
+        boolean awaitsFingerprint = step.log().caughtUp()
+                && !step.fingerprint().accepted()
+                && step.fingerprint().problem().isEmpty();
+        boolean forwards = step.datapath().snapshot().filter(ReadBack::hasPools).isPresent();
         if (!forwards || inMaintenance(step)) {
             return Optional.empty();
         }
@@ -162,21 +163,21 @@ public final class RouteAnnouncement {
     private static void decide(StepContext step) {
 
         var inputs = DecisionInputs.of(
-                step.settings,
-                step.log.cluster(),
-                step.log.caughtUp(),
-                step.network.view(),
-                step.datapath.snapshot(),
-                step.datapath.dump().failure(),
-                step.datapath.setup(),
-                step.datapath.verified(),
-                step.datapath.quarantine(),
-                step.announcement.desired(),
-                step.datapath.table().filling());
-        if (!inputs.isSameAs(step.announcement.decisionInputs())) {
+                step.settings(),
+                step.log().cluster(),
+                step.log().caughtUp(),
+                step.network().view(),
+                step.datapath().snapshot(),
+                step.datapath().dump().failure(),
+                step.datapath().setup(),
+                step.datapath().verified(),
+                step.datapath().quarantine(),
+                step.announcement().desired(),
+                step.datapath().table().filling());
+        if (!inputs.isSameAs(step.announcement().decisionInputs())) {
             decideRoutes(step);
             observe(step);
-            step.announcement = step.announcement.withDecisionInputs(inputs);
+            step.setAnnouncement(step.announcement().withDecisionInputs(inputs));
         }
     }
 
@@ -187,20 +188,20 @@ public final class RouteAnnouncement {
             setDesired(step, Desired.WITHDRAW, new TreeSet<>(), withdrawReason.get());
             return;
         }
-        if (step.datapath.snapshot().isEmpty()) {
+        if (step.datapath().snapshot().isEmpty()) {
             setOwned(step, new TreeSet<>());
         }
         boolean filling = isFilling(step);
         if (filling) {
             setDesired(step, Desired.WITHDRAW, new TreeSet<>(), "filling its connection table");
         }
-        step.datapath.verified().ifPresent(verified -> {
-            SortedSet<IpAddress> disabled = step.log.cluster().model().disabledVips();
+        step.datapath().verified().ifPresent(verified -> {
+            SortedSet<IpAddress> disabled = step.log().cluster().model().disabledVips();
             SortedSet<IpAddress> vips = verifiedVips(verified);
-            vips.addAll(step.datapath.quarantine().vips());
+            vips.addAll(step.datapath().quarantine().vips());
             vips.removeAll(disabled);
             Optional<String> obstacle = withholdObstructed(new VipObstacles(step.state(), verified), vips);
-            Model model = step.log.cluster().model();
+            Model model = step.log().cluster().model();
             SortedSet<IpAddress> owned = new TreeSet<>(vips);
             owned.removeIf(model::needsRoute);
             vips.removeAll(owned);
@@ -229,13 +230,13 @@ public final class RouteAnnouncement {
                         step,
                         Desired.WITHDRAW,
                         vips,
-                        step.log
+                        step.log()
                                 .cluster()
                                 .nodes()
-                                .maintenance(step.settings.self())
+                                .maintenance(step.settings().self())
                                 .map(Maintenance::describe)
                                 .orElse("every VIP is inside a segment"));
-            } else if (step.announcement.desired() != Desired.UNDECIDED) {
+            } else if (step.announcement().desired() != Desired.UNDECIDED) {
                 // After a start, the previous process's routes stay while a pool is still waiting, for example for a
                 // MAC address.
                 setDesired(step, Desired.WITHDRAW, vips, "no listener's pool could be installed");
@@ -268,8 +269,8 @@ public final class RouteAnnouncement {
     private static SortedSet<IpAddress> stillAnswered(StepContext step) {
         SortedSet<IpAddress> vips = new TreeSet<>();
         if (inMaintenance(step) && forwardingFault(step).isEmpty()) {
-            step.announcement.owned().stream()
-                    .filter(vip -> step.datapath
+            step.announcement().owned().stream()
+                    .filter(vip -> step.datapath()
                             .verified()
                             .map(verified -> answers(verified, vip))
                             .orElse(true))
@@ -284,8 +285,8 @@ public final class RouteAnnouncement {
 
     /** Stays true after the transfer until the switch no longer drops the packets of unknown connections. */
     private static boolean isFilling(StepContext step) {
-        return step.datapath.table().filling()
-                || step.datapath
+        return step.datapath().table().filling()
+                || step.datapath()
                         .verified()
                         .flatMap(SwitchIntent::replication)
                         .filter(Replication::filling)
@@ -293,9 +294,9 @@ public final class RouteAnnouncement {
     }
 
     private static void setOwned(StepContext step, SortedSet<IpAddress> owned) {
-        if (!owned.equals(step.announcement.owned())) {
-            step.announcement = step.announcement.withOwned(owned);
-            step.dirty = true;
+        if (!owned.equals(step.announcement().owned())) {
+            step.setAnnouncement(step.announcement().withOwned(owned));
+            step.markDirty();
         }
     }
 
@@ -370,47 +371,55 @@ public final class RouteAnnouncement {
     }
 
     private static boolean inMaintenance(StepContext step) {
-        return step.log.cluster().nodes().maintenance(step.settings.self()).isPresent();
+        return step.log().cluster().nodes().maintenance(step.settings().self()).isPresent();
     }
 
     /** Returns the reason why this node must not receive traffic; empty if there is none. */
     private static Optional<String> withdrawReason(StepContext step) {
-        if (step.log.caughtUp() && !step.settings.nodes().contains(step.settings.self())) {
+        if (step.log().caughtUp()
+                && !step.settings().nodes().contains(step.settings().self())) {
             return Optional.of("this node was removed from the cluster");
         }
-        Optional<String> out =
-                Optional.ofNullable(step.log.cluster().outOfService().get(step.settings.self()));
-        if (out.isPresent() && step.log.caughtUp()) {
+        Optional<String> out = Optional.ofNullable(
+                step.log().cluster().outOfService().get(step.settings().self()));
+        if (out.isPresent() && step.log().caughtUp()) {
             return out.map(reason -> "out of service: " + reason);
         }
-        Optional<Maintenance> maintenance = step.log.cluster().nodes().maintenance(step.settings.self());
-        if (maintenance.isPresent() && step.log.caughtUp()) {
+        Optional<Maintenance> maintenance =
+                step.log().cluster().nodes().maintenance(step.settings().self());
+        if (maintenance.isPresent() && step.log().caughtUp()) {
             return maintenance.map(Maintenance::describe);
         }
         return forwardingFault(step);
     }
 
     private static Optional<String> forwardingFault(StepContext step) {
-        if (step.datapath.snapshot().isEmpty() && step.announcement.desired() != Desired.UNDECIDED) {
-            return Optional.of(step.datapath.dump().failure());
+        if (step.datapath().snapshot().isEmpty() && step.announcement().desired() != Desired.UNDECIDED) {
+            return Optional.of(step.datapath().dump().failure());
         }
         List<String> missing = AttachmentCheck.missing(
-                step.settings, step.log.cluster().model(), step.network.view(), step.datapath.snapshot());
-        boolean started = step.datapath.verified().isPresent() || step.announcement.desired() != Desired.UNDECIDED;
+                step.settings(),
+                step.log().cluster().model(),
+                step.network().view(),
+                step.datapath().snapshot());
+        boolean started =
+                step.datapath().verified().isPresent() || step.announcement().desired() != Desired.UNDECIDED;
         return missing.stream()
                 .findFirst()
-                .or(() ->
-                        SharedLinkCheck.outage(step.settings, step.log.cluster().model(), step.network.view()))
+                .or(() -> SharedLinkCheck.outage(
+                        step.settings(),
+                        step.log().cluster().model(),
+                        step.network().view()))
                 .filter(_ -> started);
     }
 
     private static void setDesired(StepContext step, Desired desired, SortedSet<IpAddress> vips, String reason) {
-        RouteState before = step.announcement;
+        RouteState before = step.announcement();
         if (before.desired() != desired
                 || !before.vips().equals(vips)
                 || !before.reason().equals(reason)) {
-            step.announcement = before.withDesiredRoutes(desired, vips, reason, step.now);
-            step.dirty = true;
+            step.setAnnouncement(before.withDesiredRoutes(desired, vips, reason, step.now));
+            step.markDirty();
         }
     }
 }

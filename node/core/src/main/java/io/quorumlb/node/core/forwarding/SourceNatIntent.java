@@ -32,7 +32,7 @@ final class SourceNatIntent {
                     new InterfacePrefix(
                             network.prefix().network(), network.prefix().length()));
             network.router()
-                    .flatMap(router -> step.neighbours
+                    .flatMap(router -> step.neighbours()
                             .mac(attachment.interfaceName(), router)
                             .or(() -> Optional.ofNullable(ReadBack.replyRouterMacs(
                                             snapshot.sharedFlows(), port.port().number())

@@ -62,25 +62,25 @@ public final class SwitchIntents {
      * @param scope the pools whose result may have changed since the last call, including deleted pools
      */
     public static void updateServedPools(StepContext step, SortedSet<Integer> scope) {
-        IdMap<BuiltTable> built = step.datapath.built();
-        IdMap<ServedPool> serving = step.datapath.serving();
-        SortedMap<Integer, MacAddress> installedMacs = step.datapath.serving().isEmpty()
-                ? step.datapath
+        IdMap<BuiltTable> built = step.datapath().built();
+        IdMap<ServedPool> serving = step.datapath().serving();
+        SortedMap<Integer, MacAddress> installedMacs = step.datapath().serving().isEmpty()
+                ? step.datapath()
                         .snapshot()
                         .map(snapshot -> ReadBack.memberMacs(snapshot.flowsWithoutSlots()))
                         .orElse(new TreeMap<>())
                 : new TreeMap<>();
         SortedMap<Integer, Defect> unbuilt =
-                new TreeMap<>(step.datapath.quarantine().unbuilt());
-        SortedSet<Integer> outdated = new TreeSet<>(step.datapath.parts().outdatedPools());
+                new TreeMap<>(step.datapath().quarantine().unbuilt());
+        SortedSet<Integer> outdated = new TreeSet<>(step.datapath().parts().outdatedPools());
         outdated.removeAll(scope);
         for (int poolId : scope) {
-            Optional<PoolGeneration> generation = step.log.cluster().generation(poolId);
-            Pool pool = step.log.cluster().model().pools().get(poolId);
+            Optional<PoolGeneration> generation = step.log().cluster().generation(poolId);
+            Pool pool = step.log().cluster().model().pools().get(poolId);
             Optional<BuiltTable> old = built.find(poolId);
             built = built.without(poolId);
             boolean failedBefore = unbuilt.remove(poolId) != null;
-            step.dirty |= failedBefore;
+            step.markDirtyIf(failedBefore);
             if (pool == null) {
                 serving = serving.without(poolId);
             } else if (generation.isPresent()) {
@@ -88,7 +88,7 @@ public final class SwitchIntents {
                     BuiltTable table = old.filter(known -> known.generation().equals(generation.get()))
                             .orElseGet(() -> BuiltTable.of(generation.get()))
                             .withUpgrade(pool.upgrade())
-                            .withDeleted(step.log.cluster());
+                            .withDeleted(step.log().cluster());
                     Optional<ServedPool> before = Optional.ofNullable(serving.get(poolId));
                     ServedPool now = served(step, table, before, installedMacs);
                     if (!table.asExpected() || !withoutMac(now, table).isEmpty()) {
@@ -98,7 +98,7 @@ public final class SwitchIntents {
                     }
                     built = built.with(poolId, table);
                     // The leader waits for this digest.
-                    step.dirty |= table.upgradeTable().isPresent();
+                    step.markDirtyIf(table.upgradeTable().isPresent());
                 } catch (RuntimeException e) {
                     // The pool keeps forwarding with its previous generation.
                     Defect defect = Defect.of(Defect.Scope.POOL, poolId, "slot table computation", e);
@@ -109,17 +109,16 @@ public final class SwitchIntents {
                 }
             }
         }
-        step.datapath = step.datapath
-                .withTables(built, serving)
-                .withParts(step.datapath
-                        .parts()
-                        .withOutdatedPools(outdated)
-                        .withPoolsWithDeleted(DeletedMembers.updatePools(
-                                step.datapath.parts().poolsWithDeleted(),
-                                scope,
-                                step.log.cluster().model(),
-                                serving)))
-                .withQuarantine(step.datapath.quarantine().withUnbuilt(unbuilt));
+        step.setTables(built, serving);
+        step.setIntentParts(step.datapath()
+                .parts()
+                .withOutdatedPools(outdated)
+                .withPoolsWithDeleted(DeletedMembers.updatePools(
+                        step.datapath().parts().poolsWithDeleted(),
+                        scope,
+                        step.log().cluster().model(),
+                        serving)));
+        step.setUnbuilt(unbuilt);
     }
 
     /** Returns the eligible members that have no MAC address. */
@@ -155,10 +154,10 @@ public final class SwitchIntents {
                 table.digest(),
                 table.table(),
                 members,
-                FailOpenTable.table(step.log.cluster(), generation, before),
-                step.log.cluster().empty(generation.poolId()) ? PoolStatus.EMPTY : PoolStatus.SERVING,
-                step.log.cluster().model().forwardingOf(generation.poolId()),
-                TrackingIntents.pool(step.log.cluster(), generation));
+                FailOpenTable.table(step.log().cluster(), generation, before),
+                step.log().cluster().empty(generation.poolId()) ? PoolStatus.EMPTY : PoolStatus.SERVING,
+                step.log().cluster().model().forwardingOf(generation.poolId()),
+                TrackingIntents.pool(step.log().cluster(), generation));
     }
 
     /**
@@ -166,7 +165,7 @@ public final class SwitchIntents {
      * elsewhere.
      */
     private static boolean isRetired(StepContext step, TableMember member) {
-        Member configured = step.log.cluster().model().members().get(member.id());
+        Member configured = step.log().cluster().model().members().get(member.id());
         return configured != null && configured.retired() && member.effectiveWeight() == 0;
     }
 
@@ -181,9 +180,10 @@ public final class SwitchIntents {
         String segment = located.map(Segment::name).orElse("");
         IpAddress nextHop = located.map(known -> known.nextHop(address)).orElse(address);
         // Without an attachment to the segment no flow can reach the member, even if its MAC address is known.
-        Optional<MacAddress> mac = Optional.ofNullable(step.settings.segments().get(segment))
+        Optional<MacAddress> mac = Optional.ofNullable(
+                        step.settings().segments().get(segment))
                 .flatMap(attachment -> NeighbourResolution.localMac(step, attachment, nextHop)
-                        .or(() -> step.neighbours.mac(attachment.interfaceName(), nextHop))
+                        .or(() -> step.neighbours().mac(attachment.interfaceName(), nextHop))
                         .or(() -> before.flatMap(pool -> pool.members().stream()
                                 .filter(known -> known.id() == member.id())
                                 .findFirst()
@@ -197,7 +197,7 @@ public final class SwitchIntents {
      * a router.
      */
     public static Optional<Segment> segment(StepContext step, TableMember member) {
-        Model model = step.log.cluster().model();
+        Model model = step.log().cluster().model();
         return model.members()
                 .find(member.id())
                 .flatMap(configured -> model.segments().find(configured.segmentId()))
@@ -210,13 +210,13 @@ public final class SwitchIntents {
 
     /** Returns the desired switch state; empty while a required port or interface is missing. */
     public static Optional<SwitchIntent> intent(StepContext step, SwitchSnapshot snapshot) {
-        Optional<Port> uplink = port(step, snapshot, step.settings.uplink());
+        Optional<Port> uplink = port(step, snapshot, step.settings().uplink());
         if (uplink.isEmpty()) {
             return Optional.empty();
         }
         SortedMap<String, SegmentPort> segments = new TreeMap<>();
-        for (Segment segment : step.log.cluster().model().segments().values()) {
-            Attachment attachment = step.settings.segments().get(segment.name());
+        for (Segment segment : step.log().cluster().model().segments().values()) {
+            Attachment attachment = step.settings().segments().get(segment.name());
             if (attachment != null) {
                 Optional<Port> port = port(step, snapshot, attachment);
                 if (port.isEmpty()) {
@@ -230,18 +230,21 @@ public final class SwitchIntents {
                                 segment,
                                 attachment,
                                 OwnershipIntents.segmentPort(
-                                        port.get(), step.log.cluster(), segment, step.settings.self())));
+                                        port.get(),
+                                        step.log().cluster(),
+                                        segment,
+                                        step.settings().self())));
             }
         }
         // The switch has learned these flows by itself. As part of the intent they are not repaired.
         segments.replaceAll((_, segment) -> segment.withYielded(YieldFlows.yielded(segment.vips(), snapshot)));
         SortedMap<IpFamily, IpAddress> routers =
-                AttachmentCheck.nextHops(step.settings, step.log.cluster().model());
+                AttachmentCheck.nextHops(step.settings(), step.log().cluster().model());
         SortedMap<IpFamily, MacAddress> nextHops = new TreeMap<>();
-        routers.forEach((family, router) -> step.neighbours
-                .mac(step.settings.uplink().interfaceName(), router)
-                .or(() -> step.datapath.compared().flatMap(intent -> intent.nextHop(family)))
-                .or(() -> step.datapath.verified().flatMap(intent -> intent.nextHop(family)))
+        routers.forEach((family, router) -> step.neighbours()
+                .mac(step.settings().uplink().interfaceName(), router)
+                .or(() -> step.datapath().compared().flatMap(intent -> intent.nextHop(family)))
+                .or(() -> step.datapath().verified().flatMap(intent -> intent.nextHop(family)))
                 .or(() -> Optional.ofNullable(
                         ReadBack.nextHopMacs(snapshot.sharedFlows()).get(family)))
                 .ifPresent(mac -> nextHops.put(family, mac)));
@@ -252,16 +255,16 @@ public final class SwitchIntents {
                 segments,
                 listeners,
                 DeletedMembers.withoutConflicts(
-                        step.log.cluster(),
-                        step.datapath.serving(),
-                        step.datapath.parts().poolsWithDeleted()),
+                        step.log().cluster(),
+                        step.datapath().serving(),
+                        step.datapath().parts().poolsWithDeleted()),
                 new TreeSet<>(routers.values()),
-                step.log.cluster().slotFunction(),
-                step.settings.datapath(),
-                step.settings.conntrackZones(),
-                step.log.cluster().featureLevel() >= SEGMENT_CLIENTS_LEVEL,
-                step.datapath.parts().filters(),
-                step.datapath.parts().fragments(),
+                step.log().cluster().slotFunction(),
+                step.settings().datapath(),
+                step.settings().conntrackZones(),
+                step.log().cluster().featureLevel() >= SEGMENT_CLIENTS_LEVEL,
+                step.datapath().parts().filters(),
+                step.datapath().parts().fragments(),
                 VipProbePaths.desired(step, snapshot, segments),
                 TunnelIntents.desired(step, snapshot, segments),
                 ReplicationPaths.desired(step, segments, listeners),
@@ -270,16 +273,20 @@ public final class SwitchIntents {
 
     /** Includes listeners whose pool cannot be served yet: it may still forward with the flows found in the switch. */
     private static List<ServedListener> updateListeners(StepContext step) {
-        Model model = step.log.cluster().model();
-        var moving = step.log.cluster().handovers().listeners();
+        Model model = step.log().cluster().model();
+        var moving = step.log().cluster().handovers().listeners();
         // Only a listener in a handover depends on which pools are served.
         var inputs = moving.isEmpty()
                 ? DecisionInputs.of(model.listeners(), model.pools(), model.prefixLists())
                 : DecisionInputs.of(
-                        model.listeners(), model.pools(), model.prefixLists(), moving, step.datapath.serving());
-        IntentParts parts = step.datapath.parts();
+                        model.listeners(),
+                        model.pools(),
+                        model.prefixLists(),
+                        moving,
+                        step.datapath().serving());
+        IntentParts parts = step.datapath().parts();
         if (!inputs.isSameAs(parts.listenerInputs())) {
-            step.datapath = step.datapath.withParts(parts.withListenerInputs(inputs)
+            step.setIntentParts(parts.withListenerInputs(inputs)
                     .withFilters(filters(model))
                     .withFragments(model.listeners().values().stream()
                             .filter(Listener::fragments)
@@ -289,7 +296,7 @@ public final class SwitchIntents {
                             .map(listener -> served(step, listener))
                             .toList()));
         }
-        return step.datapath.parts().listeners();
+        return step.datapath().parts().listeners();
     }
 
     private static SourceFilters filters(Model model) {
@@ -314,11 +321,11 @@ public final class SwitchIntents {
 
     /** Returns a listener as the switch must serve it. During step 1 of a change it keeps its former pool and hash. */
     public static ServedListener served(StepContext step, Listener listener) {
-        Model model = step.log.cluster().model();
-        Optional<Held> held = step.log
+        Model model = step.log().cluster().model();
+        Optional<Held> held = step.log()
                 .cluster()
                 .heldWay(listener.id())
-                .filter(way -> step.datapath.serving().containsKey(way.pool()));
+                .filter(way -> step.datapath().serving().containsKey(way.pool()));
         int poolId = held.map(Held::pool).orElse(listener.poolId());
         return new ServedListener(
                 listener.id(),
@@ -331,12 +338,13 @@ public final class SwitchIntents {
                 listener.affinity() == Affinity.REMEMBERED,
                 listener.connectionRate(),
                 model.forwardingOf(listener.poolId()),
-                TrackingIntents.listener(step.log.cluster(), listener, step.datapath.serving()));
+                TrackingIntents.listener(
+                        step.log().cluster(), listener, step.datapath().serving()));
     }
 
     /** Returns the attachment's ports and addresses; empty while the switch or the kernel lacks them. */
     public static Optional<Port> port(StepContext step, SwitchSnapshot snapshot, Attachment attachment) {
-        return port(step.network.view(), snapshot, attachment);
+        return port(step.network().view(), snapshot, attachment);
     }
 
     /** Returns an attachment's port; empty while the switch or the kernel lacks a part of it. */

@@ -36,7 +36,7 @@ public final class TunnelIntents {
 
     private TunnelIntents(StepContext step, SortedMap<String, SegmentPort> segments) {
         this.step = step;
-        this.model = step.log.cluster().model();
+        this.model = step.log().cluster().model();
         this.segments = segments;
     }
 
@@ -94,7 +94,7 @@ public final class TunnelIntents {
     /** Returns all desired tunnels; empty if there are none, or the switch has no probe port. */
     static Optional<Tunnels> desired(
             StepContext step, SwitchSnapshot snapshot, SortedMap<String, SegmentPort> segments) {
-        SortedSet<TunnelType> types = requiredTypes(step.log.cluster().model());
+        SortedSet<TunnelType> types = requiredTypes(step.log().cluster().model());
         SwitchPort host = snapshot.ports().get(ProbeNetwork.INTERFACE);
         if (types.isEmpty() || host == null) {
             return Optional.empty();
@@ -127,12 +127,12 @@ public final class TunnelIntents {
 
     private void addPool(Pool pool) {
         // These include the deleted members that keep their connections.
-        step.datapath.serving().find(pool.id()).stream()
+        step.datapath().serving().find(pool.id()).stream()
                 .flatMap(served -> served.members().stream())
                 .forEach(member -> model.segment(member.segment())
                         .ifPresent(segment -> member.mac()
                                 .ifPresent(mac -> addEndpoint(pool, member.id(), member.address(), segment, mac))));
-        SortedSet<IpAddress> vips = VipProbePaths.vips(step.log.cluster(), pool);
+        SortedSet<IpAddress> vips = VipProbePaths.vips(step.log().cluster(), pool);
         for (Member member : model.presentMembersOf(pool.id())) {
             model.segments().find(member.segmentId()).ifPresent(segment -> {
                 VipProbePaths.mac(step, segment, member)

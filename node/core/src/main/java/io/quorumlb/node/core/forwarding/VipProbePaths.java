@@ -42,13 +42,13 @@ final class VipProbePaths {
      */
     static Optional<VipProbes> desired(
             StepContext step, SwitchSnapshot snapshot, SortedMap<String, SegmentPort> segments) {
-        Model model = step.log.cluster().model();
+        Model model = step.log().cluster().model();
         SortedSet<VipProbes.Path> paths = new TreeSet<>();
         for (Pool pool : model.pools().values()) {
             if (pool.forwarding() != Forwarding.DIRECT) {
                 continue;
             }
-            SortedSet<IpAddress> vips = vips(step.log.cluster(), pool);
+            SortedSet<IpAddress> vips = vips(step.log().cluster(), pool);
             for (Member member : vips.isEmpty() ? List.<Member>of() : model.presentMembersOf(pool.id())) {
                 model.segments()
                         .find(member.segmentId())
@@ -69,11 +69,11 @@ final class VipProbePaths {
     }
 
     private static SortedMap<IpAddress, MacAddress> peerGateways(StepContext step) {
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         SortedMap<IpAddress, MacAddress> gateways = new TreeMap<>();
         for (Segment segment : cluster.model().segments().values()) {
             segment.preferredOwners().stream()
-                    .filter(node -> !node.equals(step.settings.self()))
+                    .filter(node -> !node.equals(step.settings().self()))
                     .forEach(node -> cluster.ownership()
                             .mac(node, segment.name())
                             .ifPresent(mac -> segment.gateways(node).forEach(address -> gateways.put(address, mac))));
@@ -87,7 +87,8 @@ final class VipProbePaths {
      */
     static Optional<IpAddress> source(StepContext step, Segment segment, Port port, IpFamily family) {
         return segment.network(family)
-                .flatMap(network -> Optional.ofNullable(network.gateways().get(step.settings.self()))
+                .flatMap(network -> Optional.ofNullable(
+                                network.gateways().get(step.settings().self()))
                         .or(() -> port.addresses().stream()
                                 .filter(address ->
                                         !port.shared() && network.prefix().contains(address))
@@ -96,10 +97,12 @@ final class VipProbePaths {
 
     /** Returns the MAC address of a member or its router. A restarted controller uses the installed one at first. */
     static Optional<MacAddress> mac(StepContext step, Segment segment, Member member) {
-        return Optional.ofNullable(step.settings.segments().get(segment.name()))
-                .flatMap(attachment -> step.neighbours.mac(
-                        attachment.interfaceName(), segment.nextHop(member.key().address())))
-                .or(() -> Stream.ofNullable(step.datapath.serving().get(member.poolId()))
+        return Optional.ofNullable(step.settings().segments().get(segment.name()))
+                .flatMap(attachment -> step.neighbours()
+                        .mac(
+                                attachment.interfaceName(),
+                                segment.nextHop(member.key().address())))
+                .or(() -> Stream.ofNullable(step.datapath().serving().get(member.poolId()))
                         .flatMap(pool -> pool.members().stream())
                         .filter(served -> served.id() == member.id())
                         .flatMap(served -> served.mac().stream())

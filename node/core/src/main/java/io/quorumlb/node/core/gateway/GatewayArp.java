@@ -49,22 +49,22 @@ public final class GatewayArp {
     }
 
     public static void tick(StepContext step) {
-        if (!step.log.caughtUp() || step.datapath.snapshot().isEmpty()) {
+        if (!step.log().caughtUp() || step.datapath().snapshot().isEmpty()) {
             // The addresses in the switch are unknown, or may have moved to another node.
-            step.gateways = step.gateways.withoutAdvertisements();
+            step.clearAdvertisements();
             return;
         }
-        step.datapath.verified().ifPresent(verified -> {
-            boolean confirmed = !step.gateways.vips().answered().isEmpty() && isOwnershipConfirmed(step);
+        step.datapath().verified().ifPresent(verified -> {
+            boolean confirmed = !step.gateways().vips().answered().isEmpty() && isOwnershipConfirmed(step);
             var inputs = DecisionInputs.of(
-                    step.settings,
-                    step.log.cluster(),
+                    step.settings(),
+                    step.log().cluster(),
                     verified,
-                    step.gateways.stability(),
-                    step.gateways.vips().conflictEndedAt(),
+                    step.gateways().stability(),
+                    step.gateways().vips().conflictEndedAt(),
                     confirmed);
-            if (!inputs.isSameAs(step.gateways.advertisedInputs())
-                    || step.gateways
+            if (!inputs.isSameAs(step.gateways().advertisedInputs())
+                    || step.gateways()
                             .nextAdvertisement()
                             .filter(step.now::reached)
                             .isPresent()) {
@@ -78,10 +78,10 @@ public final class GatewayArp {
      * clients between the end of the partition and the arrival of the entries that it has missed.
      */
     private static boolean isOwnershipConfirmed(StepContext step) {
-        long known = step.log.cluster().ownership().lastRevision();
-        return !step.log.isLeaderless()
+        long known = step.log().cluster().ownership().lastRevision();
+        return !step.log().isLeaderless()
                 && NodeRatings.hearsMajority(step)
-                && step.gossip.peers().values().stream()
+                && step.gossip().peers().values().stream()
                         .flatMap(held -> held.report().stream())
                         .allMatch(report -> report.gateways().vips().verifiedRevision() <= known);
     }
@@ -93,34 +93,30 @@ public final class GatewayArp {
         if (!framesByPort.isEmpty()) {
             MulticastGroups.reconcile(step);
         }
-        step.gateways = step.gateways
-                .with()
-                .advertisements(next)
-                .advertisedInputs(inputs)
-                .nextAdvertisement(nextDue)
-                .build();
+        step.setAdvertisements(next, inputs, nextDue);
     }
 
     private void advertiseGateways(SwitchIntent verified) {
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         for (GatewayId gateway : cluster.gateways()) {
             Optional<SegmentPort> port = cluster.model()
                     .segments()
                     .find(gateway.segmentId())
                     .map(segment -> verified.segments().get(segment.name()));
-            if (port.isEmpty() || !cluster.ownerOf(gateway).equals(step.settings.self())) {
+            if (port.isEmpty()
+                    || !cluster.ownerOf(gateway).equals(step.settings().self())) {
                 continue;
             }
             // The preferred owner's switch responded to requests while its host was paused.
             List<MonotonicTime> restarts = new ArrayList<>();
-            if (!gateway.home().equals(step.settings.self())) {
-                step.gateways
+            if (!gateway.home().equals(step.settings().self())) {
+                step.gateways()
                         .stability()
                         .getOrDefault(gateway.home(), NodeStability.NONE)
                         .steadySince()
                         .ifPresent(restarts::add);
             }
-            step.gateways.vips().conflictEndedAt().ifPresent(restarts::add);
+            step.gateways().vips().conflictEndedAt().ifPresent(restarts::add);
             Port own = port.get().port();
             cluster.addressesOf(gateway).stream()
                     .filter(port.get().gateways()::contains)
@@ -136,7 +132,7 @@ public final class GatewayArp {
         List<MonotonicTime> restarts = confirmed ? vipRestarts() : List.of();
         port.vips().forEach((vip, installed) -> {
             boolean current = port.answers(vip)
-                    && step.log
+                    && step.log()
                             .cluster()
                             .ownership()
                             .owner(vip)
@@ -158,13 +154,13 @@ public final class GatewayArp {
     /** Returns the times after which clients may have learned another host's MAC address for a VIP. */
     private List<MonotonicTime> vipRestarts() {
         List<MonotonicTime> restarts = new ArrayList<>();
-        step.gateways.stability().forEach((node, stability) -> {
-            if (!node.equals(step.settings.self())) {
+        step.gateways().stability().forEach((node, stability) -> {
+            if (!node.equals(step.settings().self())) {
                 stability.steadySince().ifPresent(restarts::add);
                 stability.inContactSince().ifPresent(restarts::add);
             }
         });
-        step.gateways.vips().conflictEndedAt().ifPresent(restarts::add);
+        step.gateways().vips().conflictEndedAt().ifPresent(restarts::add);
         return restarts;
     }
 
@@ -179,7 +175,7 @@ public final class GatewayArp {
 
     /** Returns the sequence in progress, or a new one if there is none or it began before one of the restart times. */
     private GatewayArpState sequence(IpAddress address, long revision, Port port, List<MonotonicTime> restarts) {
-        return Optional.ofNullable(step.gateways.advertisements().get(address))
+        return Optional.ofNullable(step.gateways().advertisements().get(address))
                 .filter(present -> present.revision() == revision
                         && present.mac().equals(port.mac())
                         && restarts.stream().allMatch(present.since()::reached))

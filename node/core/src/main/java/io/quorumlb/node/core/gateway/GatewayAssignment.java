@@ -31,7 +31,8 @@ public final class GatewayAssignment {
 
     /** Restarts the failback delay of a node whose gateways moved away, however short its failure was. */
     public static void onLogAdvanced(StepContext step, ClusterState old, ClusterState cluster) {
-        SortedMap<NodeId, NodeStability> stability = new TreeMap<>(step.gateways.stability());
+        SortedMap<NodeId, NodeStability> stability =
+                new TreeMap<>(step.gateways().stability());
         for (GatewayId gateway : cluster.movedGateways().keySet()) {
             if (!old.movedGateways().containsKey(gateway)) {
                 stability.put(gateway.home(), NodeStability.NONE);
@@ -40,7 +41,7 @@ public final class GatewayAssignment {
         cluster.handovers().failedNodes().stream()
                 .filter(node -> !old.handovers().failedNodes().contains(node))
                 .forEach(node -> stability.put(node, NodeStability.NONE));
-        step.gateways = step.gateways.withStability(stability, step.gateways.nextCheck());
+        step.setStability(stability);
         if (!old.movedGateways().equals(cluster.movedGateways())) {
             // Replies now arrive at a node whose switch may have restarted since.
             step.emit(new NodeEffect.ResendVipMarks());
@@ -48,22 +49,22 @@ public final class GatewayAssignment {
     }
 
     public static void tick(StepContext step) {
-        if (!step.gateways.nextCheck().requested()
+        if (!step.gateways().nextCheck().requested()
                 && (step.needsChecks()
-                        || step.proposals.find(ProposalTopic.GATEWAYS.key()).isPresent()
+                        || step.proposals().find(ProposalTopic.GATEWAYS.key()).isPresent()
                         || NodeRatings.dependOnTime(step))) {
-            step.gateways =
-                    step.gateways.withNextCheck(step.gateways.nextCheck().request());
+            step.setNextGatewayCheck(step.gateways().nextCheck().request());
         }
-        if (!step.gateways.nextCheck().isDue(step.now)) {
+        if (!step.gateways().nextCheck().isDue(step.now)) {
             return;
         }
-        NodeRatings.update(step, new CheckTimer(step.now.plus(PERIOD), false));
+        step.setNextGatewayCheck(new CheckTimer(step.now.plus(PERIOD), false));
+        NodeRatings.update(step);
         Proposals.releaseFinished(
                 step,
                 ProposalTopic.GATEWAYS,
                 Command.AssignGateways.class,
-                command -> command.moved().equals(step.log.cluster().movedGateways()));
+                command -> command.moved().equals(step.log().cluster().movedGateways()));
         if (Proposals.mayPropose(step, ProposalTopic.GATEWAYS.key())) {
             assign(step);
         }
@@ -72,19 +73,19 @@ public final class GatewayAssignment {
     private static void assign(StepContext step) {
         SortedMap<NodeId, GatewayCandidate> fitness = new TreeMap<>();
         List<String> reasons = new ArrayList<>();
-        for (NodeId node : step.settings.nodes()) {
+        for (NodeId node : step.settings().nodes()) {
             Optional<String> lost = NodeRatings.failure(step, node).map(NodeFailure::text);
             lost.ifPresent(why -> reasons.add(node + " " + why));
             fitness.put(node, lost.isPresent() ? GatewayCandidate.LOST : NodeRatings.candidacy(step, node));
         }
         recordFailuresWithoutGateways(step, fitness);
         // The gateways of a removed node stay with the other nodes permanently.
-        step.log.cluster().gateways().stream()
+        step.log().cluster().gateways().stream()
                 .map(GatewayId::home)
                 .filter(home -> !fitness.containsKey(home))
                 .forEach(home -> fitness.put(home, GatewayCandidate.LOST));
-        SortedMap<GatewayId, NodeId> before = step.log.cluster().movedGateways();
-        SortedMap<GatewayId, NodeId> next = GatewayPlan.next(step.log.cluster(), fitness);
+        SortedMap<GatewayId, NodeId> before = step.log().cluster().movedGateways();
+        SortedMap<GatewayId, NodeId> next = GatewayPlan.next(step.log().cluster(), fitness);
         if (!next.equals(before)) {
             String reason = reasons.isEmpty() ? "all preferred owners are healthy" : String.join("; ", reasons);
             step.logEvent(
@@ -99,7 +100,7 @@ public final class GatewayAssignment {
 
     /** The connection table needs the same verdict for a node that has no gateway to fail over. */
     private static void recordFailuresWithoutGateways(StepContext step, SortedMap<NodeId, GatewayCandidate> fitness) {
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         if (cluster.connectionTag().isEmpty() || !Proposals.mayPropose(step, ProposalTopic.FAILED_NODES.key())) {
             return;
         }

@@ -6,7 +6,6 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.gateway.state.NodeStability;
 import io.quorumlb.node.core.gateway.state.PeerPathState;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
-import io.quorumlb.node.core.memo.CheckTimer;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.PoolReport;
@@ -56,10 +55,10 @@ public final class NodeRatings {
 
     /** Returns true if a rating may change with time alone: a node is silent, or a grace period or failback is pending. */
     public static boolean dependOnTime(StepContext step) {
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         boolean failedOver = !cluster.movedGateways().isEmpty()
                 || !cluster.handovers().failedNodes().isEmpty();
-        for (NodeStability node : step.gateways.stability().values()) {
+        for (NodeStability node : step.gateways().stability().values()) {
             if (node.switchDownSince().isPresent()
                     || node.fillingSince().isPresent()
                     || (failedOver
@@ -69,14 +68,14 @@ public final class NodeRatings {
                 return true;
             }
         }
-        return !step.gateways.paths().isEmpty();
+        return !step.gateways().paths().isEmpty();
     }
 
     /** Updates the stability of every node. */
-    static void update(StepContext step, CheckTimer nextCheck) {
+    static void update(StepContext step) {
         SortedMap<NodeId, NodeStability> stability = new TreeMap<>();
-        for (NodeId node : step.settings.nodes()) {
-            NodeStability before = step.gateways.stability().getOrDefault(node, NodeStability.NONE);
+        for (NodeId node : step.settings().nodes()) {
+            NodeStability before = step.gateways().stability().getOrDefault(node, NodeStability.NONE);
             boolean steady = isSteady(step, node)
                     && !isFilling(step, node)
                     && (before.steadySince().isPresent() || isVerified(step, node));
@@ -89,13 +88,13 @@ public final class NodeRatings {
                             isFilling(step, node),
                             step.now));
         }
-        step.gateways = step.gateways.withStability(stability, nextCheck);
+        step.setStability(stability);
     }
 
     /** Returns true if a node's controller is running and its last report is recent. */
     public static boolean isHeard(StepContext step, NodeId node) {
-        return node.equals(step.settings.self())
-                || Optional.ofNullable(step.gossip.peers().get(node))
+        return node.equals(step.settings().self())
+                || Optional.ofNullable(step.gossip().peers().get(node))
                         .flatMap(held -> held.age(step.now))
                         .filter(age ->
                                 age.compareTo(HEARD_LIMIT.plus(Hubs.of(step).relayDelay(node))) < 0)
@@ -107,10 +106,10 @@ public final class NodeRatings {
      * nodes for dead before it learns that it no longer leads.
      */
     public static boolean hearsMajority(StepContext step) {
-        return step.settings.voters().stream()
+        return step.settings().voters().stream()
                         .filter(node -> !PeerPathProbe.silent(step, node) && isHeard(step, node))
                         .count()
-                >= step.settings.majority();
+                >= step.settings().majority();
     }
 
     /** Returns true if a node's controller is silent but its switch responds to some node's probes. */
@@ -120,7 +119,7 @@ public final class NodeRatings {
 
     /** Returns true if a node no longer forwards the packets that are sent to it, whatever its service state. */
     public static boolean isGone(StepContext step, NodeId node) {
-        if (!step.settings.nodes().contains(node)) {
+        if (!step.settings().nodes().contains(node)) {
             return true;
         }
         if (!PeerPathProbe.silent(step, node)) {
@@ -145,7 +144,7 @@ public final class NodeRatings {
     }
 
     private static boolean hasLostSwitch(StepContext step, NodeId node) {
-        return step.gateways
+        return step.gateways()
                 .stability()
                 .getOrDefault(node, NodeStability.NONE)
                 .switchDownSince()
@@ -155,10 +154,10 @@ public final class NodeRatings {
 
     /** Returns the reason why the node must own neither gateways nor VIPs; empty if it may. */
     public static Optional<NodeFailure> failure(StepContext step, NodeId node) {
-        if (!step.log.cluster().inService(node)) {
+        if (!step.log().cluster().inService(node)) {
             return Optional.of(NodeFailure.of("is out of service"));
         }
-        if (!step.log.cluster().nodes().isForwarding(node)) {
+        if (!step.log().cluster().nodes().isForwarding(node)) {
             return Optional.of(NodeFailure.of("is in maintenance"));
         }
         if (hasLostSwitch(step, node)) {
@@ -187,8 +186,10 @@ public final class NodeRatings {
     }
 
     static GatewayCandidate candidacy(StepContext step, NodeId node) {
-        Optional<MonotonicTime> steady =
-                step.gateways.stability().getOrDefault(node, NodeStability.NONE).steadySince();
+        Optional<MonotonicTime> steady = step.gateways()
+                .stability()
+                .getOrDefault(node, NodeStability.NONE)
+                .steadySince();
         if (steady.isEmpty() || PeerPathProbe.silent(step, node)) {
             return GatewayCandidate.HOLDS;
         }
@@ -198,27 +199,28 @@ public final class NodeRatings {
     }
 
     private static Optional<NodeReport> report(StepContext step, NodeId node) {
-        return Optional.ofNullable(step.gossip.peers().get(node)).flatMap(PeerRecord::report);
+        return Optional.ofNullable(step.gossip().peers().get(node)).flatMap(PeerRecord::report);
     }
 
     private static boolean withoutSwitch(StepContext step, NodeId node) {
-        return node.equals(step.settings.self())
-                ? step.datapath.snapshot().isEmpty() && !step.datapath.dump().isUntried()
+        return node.equals(step.settings().self())
+                ? step.datapath().snapshot().isEmpty()
+                        && !step.datapath().dump().isUntried()
                 : report(step, node)
                         .filter(nodeReport -> nodeReport.datapath().failed())
                         .isPresent();
     }
 
     private static boolean isFilling(StepContext step, NodeId node) {
-        return node.equals(step.settings.self())
-                ? step.datapath.table().filling()
+        return node.equals(step.settings().self())
+                ? step.datapath().table().filling()
                 : report(step, node)
                         .filter(last -> last.datapath().table().status() == TableStatus.FILLING)
                         .isPresent();
     }
 
     private static boolean isFillingForLong(StepContext step, NodeId node) {
-        return step.gateways
+        return step.gateways()
                 .stability()
                 .getOrDefault(node, NodeStability.NONE)
                 .fillingSince()
@@ -227,13 +229,13 @@ public final class NodeRatings {
     }
 
     private static boolean isSteady(StepContext step, NodeId node) {
-        if (!step.log.cluster().nodes().isForwarding(node)) {
+        if (!step.log().cluster().nodes().isForwarding(node)) {
             return false;
         }
-        if (node.equals(step.settings.self())) {
-            return step.log.caughtUp()
-                    && step.datapath.snapshot().isPresent()
-                    && step.service.wantsOut().isEmpty();
+        if (node.equals(step.settings().self())) {
+            return step.log().caughtUp()
+                    && step.datapath().snapshot().isPresent()
+                    && step.service().wantsOut().isEmpty();
         }
         return PeerPathProbe.silence(step, node).compareTo(REACHABLE_LIMIT) < 0
                 && report(step, node).filter(NodeRatings::forwards).isPresent();
@@ -241,8 +243,8 @@ public final class NodeRatings {
 
     /** A node becomes stable only after a verification: before that, INSTALLING may mean an empty switch. */
     private static boolean isVerified(StepContext step, NodeId node) {
-        return node.equals(step.settings.self())
-                ? step.datapath.verified().isPresent()
+        return node.equals(step.settings().self())
+                ? step.datapath().verified().isPresent()
                 : report(step, node).stream().allMatch(NodeReport::settled);
     }
 

@@ -51,7 +51,7 @@ public final class PeerPathProbe {
     private record ProbePath(IpAddress source, NeighbourKey target) {}
 
     public static void onProbeResult(StepContext step, NodeId node, boolean responded) {
-        PeerPathState pathState = step.gateways.paths().get(node);
+        PeerPathState pathState = step.gateways().paths().get(node);
         if (pathState != null) {
             put(step, node, pathState.withResult(responded, step.now));
         }
@@ -59,8 +59,8 @@ public final class PeerPathProbe {
 
     public static void tick(StepContext step) {
         Hubs hubs = Hubs.of(step);
-        for (NodeId node : step.settings.nodes()) {
-            if (node.equals(step.settings.self())) {
+        for (NodeId node : step.settings().nodes()) {
+            if (node.equals(step.settings().self())) {
                 continue;
             }
             if (silence(step, node).compareTo(SILENT.plus(hubs.relayDelay(node))) < 0) {
@@ -74,8 +74,8 @@ public final class PeerPathProbe {
     /** Returns the time at which the first peer counts as silent unless its heartbeat arrives; empty without peers. */
     public static Optional<MonotonicTime> nextTimeout(StepContext step) {
         Hubs hubs = Hubs.of(step);
-        return step.settings.nodes().stream()
-                .filter(node -> !node.equals(step.settings.self()))
+        return step.settings().nodes().stream()
+                .filter(node -> !node.equals(step.settings().self()))
                 .map(node -> step.now.plus(SILENT.plus(hubs.relayDelay(node)).minus(silence(step, node))))
                 .reduce(MonotonicTime::min);
     }
@@ -85,8 +85,8 @@ public final class PeerPathProbe {
      * or resumed.
      */
     static Duration silence(StepContext step, NodeId node) {
-        Duration observedFor = step.now.since(step.gateways.observingSince());
-        return Optional.ofNullable(step.gossip.peers().get(node))
+        Duration observedFor = step.now.since(step.gateways().observingSince());
+        return Optional.ofNullable(step.gossip().peers().get(node))
                 .flatMap(held -> held.age(step.now))
                 .filter(age -> age.compareTo(observedFor) < 0)
                 .orElse(observedFor);
@@ -94,20 +94,20 @@ public final class PeerPathProbe {
 
     /** Returns true if the node's heartbeat is overdue. */
     static boolean silent(StepContext step, NodeId node) {
-        return step.gateways.paths().containsKey(node);
+        return step.gateways().paths().containsKey(node);
     }
 
     /** Returns the combined result of all nodes' probes. A response to any node outweighs a timeout here. */
     static PeerPathState.Result finding(StepContext step, NodeId node) {
-        boolean respondedElsewhere = step.settings.nodes().stream()
+        boolean respondedElsewhere = step.settings().nodes().stream()
                 .filter(other -> !silent(step, other))
-                .flatMap(other -> Optional.ofNullable(step.gossip.peers().get(other)).stream())
+                .flatMap(other -> Optional.ofNullable(step.gossip().peers().get(other)).stream())
                 .flatMap(held -> held.report().stream())
                 .anyMatch(report -> report.gateways().responding().contains(node));
         if (respondedElsewhere) {
             return PeerPathState.Result.ANSWERS;
         }
-        return Optional.ofNullable(step.gateways.paths().get(node))
+        return Optional.ofNullable(step.gateways().paths().get(node))
                 .map(PeerPathState::result)
                 .orElse(PeerPathState.Result.UNDECIDED);
     }
@@ -137,7 +137,7 @@ public final class PeerPathProbe {
     }
 
     private static void probe(StepContext step, NodeId node, Duration period) {
-        PeerPathState pathState = step.gateways.paths().getOrDefault(node, PeerPathState.first(step.now));
+        PeerPathState pathState = step.gateways().paths().getOrDefault(node, PeerPathState.first(step.now));
         List<NodeEffect.ProbePeerPath> probes =
                 step.now.reached(pathState.nextProbe()) ? echoProbes(step, node) : List.of();
         if (step.now.reached(pathState.nextProbe()) && probes.isEmpty()) {
@@ -153,9 +153,9 @@ public final class PeerPathProbe {
 
     /** Returns one probe for each segment in which the node's switch responds to echo requests for its own gateway. */
     private static List<NodeEffect.ProbePeerPath> echoProbes(StepContext step, NodeId node) {
-        Model model = step.log.cluster().model();
+        Model model = step.log().cluster().model();
         List<NodeEffect.ProbePeerPath> probes = new ArrayList<>();
-        step.log
+        step.log()
                 .cluster()
                 .nodeLinks()
                 .getOrDefault(node, new TreeMap<>())
@@ -168,7 +168,7 @@ public final class PeerPathProbe {
 
     private static Optional<NodeEffect.ProbePeerPath> echoProbe(
             StepContext step, NodeId node, Segment segment, MacAddress mac) {
-        return Optional.ofNullable(step.settings.segments().get(segment.name()))
+        return Optional.ofNullable(step.settings().segments().get(segment.name()))
                 .flatMap(attachment -> segment.gateways(node).stream()
                         .map(gateway -> new NeighbourKey(attachment.interfaceName(), gateway))
                         .flatMap(key -> NeighbourResolution.request(step, key).stream())
@@ -202,13 +202,14 @@ public final class PeerPathProbe {
     }
 
     private static List<ProbePath> probePaths(StepContext step, NodeId node) {
-        SortedMap<String, IpAddress> own = localAddresses(step.settings, step.network.view());
+        SortedMap<String, IpAddress> own =
+                localAddresses(step.settings(), step.network().view());
         List<ProbePath> paths = new ArrayList<>();
-        Optional.ofNullable(step.gossip.peers().get(node))
+        Optional.ofNullable(step.gossip().peers().get(node))
                 .flatMap(PeerRecord::report)
                 .ifPresent(report -> report.gateways().addresses().forEach((segment, target) -> {
                     IpAddress source = own.get(segment);
-                    Attachment attachment = step.settings.segments().get(segment);
+                    Attachment attachment = step.settings().segments().get(segment);
                     // The host on a shared link responds whatever the state of its switch.
                     boolean shared = Optional.ofNullable(
                                     report.gateways().links().get(segment))
@@ -222,22 +223,23 @@ public final class PeerPathProbe {
     }
 
     private static void forget(StepContext step, NodeId node) {
-        PeerPathState pathState = step.gateways.paths().get(node);
+        PeerPathState pathState = step.gateways().paths().get(node);
         if (pathState != null) {
-            SortedMap<NodeId, PeerPathState> paths = new TreeMap<>(step.gateways.paths());
+            SortedMap<NodeId, PeerPathState> paths =
+                    new TreeMap<>(step.gateways().paths());
             paths.remove(node);
-            step.gateways = step.gateways.withPaths(paths);
-            step.dirty |= pathState.result() == PeerPathState.Result.ANSWERS;
+            step.setPeerPaths(paths);
+            step.markDirtyIf(pathState.result() == PeerPathState.Result.ANSWERS);
         }
     }
 
     private static void put(StepContext step, NodeId node, PeerPathState pathState) {
-        if (pathState.equals(step.gateways.paths().get(node))) {
+        if (pathState.equals(step.gateways().paths().get(node))) {
             return;
         }
-        SortedMap<NodeId, PeerPathState> paths = new TreeMap<>(step.gateways.paths());
+        SortedMap<NodeId, PeerPathState> paths = new TreeMap<>(step.gateways().paths());
         PeerPathState before = paths.put(node, pathState);
-        step.gateways = step.gateways.withPaths(paths);
-        step.dirty |= before != null && before.result() != pathState.result();
+        step.setPeerPaths(paths);
+        step.markDirtyIf(before != null && before.result() != pathState.result());
     }
 }

@@ -37,19 +37,19 @@ public final class VipClaims {
      * @param sinceRevision the ownership revision that this node had verified before
      */
     public static void onOwnershipVerified(StepContext step, long sinceRevision) {
-        boolean tookOver = step.log.cluster().vipOwners().values().stream()
-                .filter(owner ->
-                        owner.revision() > sinceRevision && owner.node().equals(step.settings.self()))
+        boolean tookOver = step.log().cluster().vipOwners().values().stream()
+                .filter(owner -> owner.revision() > sinceRevision
+                        && owner.node().equals(step.settings().self()))
                 .flatMap(owner -> owner.previousOwner().stream())
                 .anyMatch(previous -> PeerPathProbe.silent(step, previous));
         if (tookOver) {
-            step.gateways = step.gateways.withNextClaims(step.now);
+            step.setNextVipClaims(step.now);
         }
     }
 
     public static void tick(StepContext step) {
-        if (step.now.reached(step.gateways.nextClaims())) {
-            step.datapath.verified().ifPresent(verified -> claim(step, verified));
+        if (step.now.reached(step.gateways().nextClaims())) {
+            step.datapath().verified().ifPresent(verified -> claim(step, verified));
         }
     }
 
@@ -63,15 +63,15 @@ public final class VipClaims {
             }
         }
         Duration needed = SPACING.multipliedBy(sent);
-        step.gateways = step.gateways.withNextClaims(step.now.plus(needed.compareTo(PERIOD) > 0 ? needed : PERIOD));
+        step.setNextVipClaims(step.now.plus(needed.compareTo(PERIOD) > 0 ? needed : PERIOD));
     }
 
     private static List<AddressFrame> claims(StepContext step, String name, SegmentPort segment) {
         List<AddressFrame> claims = new ArrayList<>();
-        step.log.cluster().nodeLinks().forEach((node, links) -> {
+        step.log().cluster().nodeLinks().forEach((node, links) -> {
             NodeLink link = links.get(name);
             if (link == null
-                    || node.equals(step.settings.self())
+                    || node.equals(step.settings().self())
                     || segment.vips().isEmpty()) {
                 return;
             }
@@ -87,7 +87,7 @@ public final class VipClaims {
 
     /** Returns the ownership revision up to which the node has verified its switch; 0 if its report may be outdated. */
     private static long verifiedRevision(StepContext step, NodeId node) {
-        return Optional.ofNullable(step.gossip.peers().get(node))
+        return Optional.ofNullable(step.gossip().peers().get(node))
                 .flatMap(PeerRecord::report)
                 .filter(_ -> !PeerPathProbe.silent(step, node))
                 .map(report -> report.gateways().vips().verifiedRevision())

@@ -54,19 +54,26 @@ public final class GossipExchange {
 
     private GossipExchange() {}
 
+    /** Forgets the records of the nodes that are no longer members. */
+    public static void onMembershipChanged(StepContext step) {
+        step.setGossip(step.gossip().retainNodes(step.settings().nodes()));
+    }
+
     /** Records a long queueing delay, so that it also applies to the messages of the following steps. */
     public static void detectStall(StepContext step) {
-        Duration gap = step.queueDelay;
+        Duration gap = step.queueDelay();
         if (gap.compareTo(STALL) > 0) {
             Duration longest = gap.compareTo(maxQueueDelay(step)) > 0 ? gap : maxQueueDelay(step);
-            step.gossip = step.gossip.stalled(longest, step.now.plus(STALL_WINDOW));
+            step.setGossip(step.gossip().stalled(longest, step.now.plus(STALL_WINDOW)));
         }
     }
 
     /** Returns an upper bound on the time that a message was queued before this step. */
     private static Duration maxQueueDelay(StepContext step) {
-        Duration gap = step.queueDelay;
-        Duration stall = step.now.reached(step.gossip.stallAppliesUntil()) ? Duration.ZERO : step.gossip.stall();
+        Duration gap = step.queueDelay();
+        Duration stall = step.now.reached(step.gossip().stallAppliesUntil())
+                ? Duration.ZERO
+                : step.gossip().stall();
         return gap.compareTo(stall) > 0 ? gap : stall;
     }
 
@@ -85,25 +92,26 @@ public final class GossipExchange {
                 .forEach(recordVersion -> compare(step, from, recordVersion));
         message.requested().stream()
                 .filter(recordVersion ->
-                        step.settings.nodes().contains(recordVersion.owner()) && isPlausible(step, recordVersion))
+                        step.settings().nodes().contains(recordVersion.owner()) && isPlausible(step, recordVersion))
                 .forEach(recordVersion -> step.queueResponse(from, recordVersion));
     }
 
     private static boolean isPlausible(StepContext step, RecordVersion version) {
         long known = Math.max(
-                step.gossip.incarnation(),
-                Optional.ofNullable(step.gossip.peers().get(version.owner()))
+                step.gossip().incarnation(),
+                Optional.ofNullable(step.gossip().peers().get(version.owner()))
                         .map(PeerRecord::incarnation)
                         .orElse(0L));
         return version.incarnation() - known <= AHEAD_MAX;
     }
 
     private static boolean isPeer(StepContext step, NodeId node) {
-        return step.settings.nodes().contains(node) && !node.equals(step.settings.self());
+        return step.settings().nodes().contains(node)
+                && !node.equals(step.settings().self());
     }
 
     private static void onHeartbeat(StepContext step, NodeId from, Heartbeat heartbeat) {
-        if (heartbeat.owner().equals(step.settings.self())) {
+        if (heartbeat.owner().equals(step.settings().self())) {
             raiseIncarnationIfNeeded(step, heartbeat.recordVersion(), heartbeat.sequence());
         } else if (isPeer(step, heartbeat.owner())) {
             PeerRecord old = peerRecord(step, heartbeat.owner());
@@ -114,7 +122,7 @@ public final class GossipExchange {
     }
 
     private static void onDelta(StepContext step, NodeId from, RecordDelta delta) {
-        if (delta.owner().equals(step.settings.self())) {
+        if (delta.owner().equals(step.settings().self())) {
             raiseIncarnationIfNeeded(step, delta.recordVersion(), 0);
         } else if (isPeer(step, delta.owner())) {
             PeerRecord old = peerRecord(step, delta.owner());
@@ -138,26 +146,26 @@ public final class GossipExchange {
             // Its fast probes would not speed up a verdict.
             return;
         }
-        for (NodeId owner : step.updatedPeers) {
+        for (NodeId owner : step.updatedPeers()) {
             SuspicionHandler.onSuspicions(step, owner, peerRecord(step, owner).suspects(step.now));
         }
     }
 
     private static void store(StepContext step, NodeId owner, PeerRecord before, PeerRecord now) {
         if (!now.equals(before)) {
-            step.gossip = step.gossip.with(now, owner);
-            step.updatedPeers.add(owner);
+            step.setGossip(step.gossip().with(now, owner));
+            step.markPeerUpdated(owner);
         }
     }
 
     private static PeerRecord peerRecord(StepContext step, NodeId owner) {
-        PeerRecord held = step.gossip.peers().get(owner);
+        PeerRecord held = step.gossip().peers().get(owner);
         return held == null ? PeerRecord.empty(owner, step.now) : held;
     }
 
     private static void compare(StepContext step, NodeId from, RecordVersion theirs) {
-        RecordVersion mine = step.gossip.versionOf(step.settings.self(), theirs.owner());
-        if (theirs.owner().equals(step.settings.self())) {
+        RecordVersion mine = step.gossip().versionOf(step.settings().self(), theirs.owner());
+        if (theirs.owner().equals(step.settings().self())) {
             raiseIncarnationIfNeeded(step, theirs, 0);
         } else if (isPeer(step, theirs.owner()) && mine.before(theirs)) {
             step.markMissing(theirs.owner(), from);
@@ -171,10 +179,11 @@ public final class GossipExchange {
      * Raises the local incarnation if a record from an earlier process of this node would supersede its current one.
      */
     private static void raiseIncarnationIfNeeded(StepContext step, RecordVersion received, long sequence) {
-        RecordVersion own = step.gossip.own().content().recordVersion(step.settings.self());
+        RecordVersion own =
+                step.gossip().own().content().recordVersion(step.settings().self());
         boolean hides = own.before(received)
                 || (received.incarnation() == own.incarnation()
-                        && sequence > step.gossip.own().sequence());
+                        && sequence > step.gossip().own().sequence());
         if (hides) {
             step.logEvent(
                     Severity.WARNING,
@@ -182,22 +191,22 @@ public final class GossipExchange {
                     "a peer holds a newer record of this node; raising incarnation from %d to %d",
                     own.incarnation(),
                     received.incarnation() + 1);
-            step.gossip = step.gossip.withIncarnation(received.incarnation() + 1);
-            step.dirty = true;
+            step.setGossip(step.gossip().withIncarnation(received.incarnation() + 1));
+            step.markDirty();
         }
     }
 
     public static void tick(StepContext step) {
-        boolean heartbeatDue = step.now.reached(step.gossip.nextHeartbeat());
+        boolean heartbeatDue = step.now.reached(step.gossip().nextHeartbeat());
         if (!heartbeatDue
-                && !step.dirty
-                && step.peerRequests.isEmpty()
-                && step.missingRecords.isEmpty()
-                && step.gossip.peers().values().stream().noneMatch(PeerRecord::isBehind)) {
+                && !step.dirty()
+                && step.peerRequests().isEmpty()
+                && step.missingRecords().isEmpty()
+                && step.gossip().peers().values().stream().noneMatch(PeerRecord::isBehind)) {
             return;
         }
         SortedMap<NodeId, GossipMessageBuilder> messages = new TreeMap<>();
-        if (step.dirty || heartbeatDue) {
+        if (step.dirty() || heartbeatDue) {
             publish(step, messages, heartbeatDue);
         }
         sendRequested(step, messages);
@@ -208,23 +217,30 @@ public final class GossipExchange {
     private static void publish(
             StepContext step, SortedMap<NodeId, GossipMessageBuilder> messages, boolean heartbeatDue) {
         OwnRecord own = RecordPublisher.next(step.state(), step.now, heartbeatDue);
-        step.gossip = step.gossip.published(
-                own, heartbeatDue ? step.now.plus(GossipState.PERIOD) : step.gossip.nextHeartbeat());
+        step.setGossip(step.gossip()
+                .published(
+                        own,
+                        heartbeatDue
+                                ? step.now.plus(GossipState.PERIOD)
+                                : step.gossip().nextHeartbeat()));
         Hubs hubs = Hubs.of(step);
         List<NodeId> peers =
                 hubs.neighbours().stream().filter(peer -> isPeer(step, peer)).toList();
         peers.forEach(peer -> {
             GossipMessageBuilder builder = messageTo(step, messages, peer);
-            builder.addHeartbeat(step.settings.self());
-            builder.addDeltaSince(step.gossip.sent().getOrDefault(peer, RecordVersion.none(step.settings.self())));
+            builder.addHeartbeat(step.settings().self());
+            builder.addDeltaSince(step.gossip()
+                    .sent()
+                    .getOrDefault(peer, RecordVersion.none(step.settings().self())));
             if (heartbeatDue && !hubs.isSpoke()) {
-                step.gossip.peers().keySet().forEach(builder::addHeartbeat);
+                step.gossip().peers().keySet().forEach(builder::addHeartbeat);
             }
         });
         if (heartbeatDue && !peers.isEmpty()) {
-            int chosen = EvenChoice.pick(step.settings.self().value(), step.gossip.exchanges(), peers.size());
-            step.gossip = step.gossip.exchanged();
-            step.settings.nodes().forEach(messageTo(step, messages, peers.get(chosen))::addHeldVersion);
+            int chosen = EvenChoice.pick(
+                    step.settings().self().value(), step.gossip().exchanges(), peers.size());
+            step.setGossip(step.gossip().exchanged());
+            step.settings().nodes().forEach(messageTo(step, messages, peers.get(chosen))::addHeldVersion);
         }
     }
 
@@ -234,7 +250,7 @@ public final class GossipExchange {
     }
 
     private static void sendRequested(StepContext step, SortedMap<NodeId, GossipMessageBuilder> messages) {
-        step.peerRequests.forEach((peer, versions) -> {
+        step.peerRequests().forEach((peer, versions) -> {
             if (isPeer(step, peer)) {
                 GossipMessageBuilder builder = messageTo(step, messages, peer);
                 versions.values().forEach(recordVersion -> {
@@ -247,8 +263,8 @@ public final class GossipExchange {
 
     /** Requests missing entries, from one peer at a time. */
     private static void requestMissing(StepContext step, SortedMap<NodeId, GossipMessageBuilder> messages) {
-        var owners = new TreeSet<>(step.missingRecords.keySet());
-        step.gossip.peers().forEach((owner, held) -> {
+        var owners = new TreeSet<>(step.missingRecords().keySet());
+        step.gossip().peers().forEach((owner, held) -> {
             if (held.isBehind() && step.now.reached(held.requestAt())) {
                 owners.add(owner);
             }
@@ -257,12 +273,12 @@ public final class GossipExchange {
             PeerRecord held = peerRecord(step, owner);
             boolean justRequested = held.requests() > 0 && !step.now.reached(held.requestAt());
             if (!justRequested) {
-                NodeId source = Optional.ofNullable(step.missingRecords.get(owner))
+                NodeId source = Optional.ofNullable(step.missingRecords().get(owner))
                         .orElseGet(() -> nextSource(step, owner, held));
                 if (isPeer(step, source)) {
                     messageTo(step, messages, source).addRequest(held.content().recordVersion(owner));
-                    step.gossip = step.gossip.with(
-                            held.withRequest(step.now.plus(REQUEST_RETRY), held.requests() + 1), owner);
+                    step.setGossip(step.gossip()
+                            .with(held.withRequest(step.now.plus(REQUEST_RETRY), held.requests() + 1), owner));
                 }
             }
         }

@@ -31,26 +31,26 @@ final class GossipMessageBuilder {
     }
 
     void addHeartbeat(NodeId owner) {
-        Optional<ReceivedHeartbeat> last = owner.equals(step.settings.self())
-                ? step.gossip.own().heartbeat()
-                : Optional.ofNullable(step.gossip.peers().get(owner)).flatMap(PeerRecord::latest);
+        Optional<ReceivedHeartbeat> last = owner.equals(step.settings().self())
+                ? step.gossip().own().heartbeat()
+                : Optional.ofNullable(step.gossip().peers().get(owner)).flatMap(PeerRecord::latest);
         last.ifPresent(received -> heartbeats.put(owner, received.asOf(step.now)));
     }
 
     /** Adds the entries of a record that are newer than the given version. */
     void addDeltaSince(RecordVersion stamp) {
-        VersionedRecord record = step.gossip.recordOf(step.settings.self(), stamp.owner());
+        VersionedRecord record = step.gossip().recordOf(step.settings().self(), stamp.owner());
         Optional<RecordDelta> delta = record.since(stamp);
         delta.ifPresent(change -> deltas.put(stamp.owner(), change));
-        if (delta.isPresent() && stamp.owner().equals(step.settings.self())) {
-            SortedMap<NodeId, RecordVersion> sent = new TreeMap<>(step.gossip.sent());
+        if (delta.isPresent() && stamp.owner().equals(step.settings().self())) {
+            SortedMap<NodeId, RecordVersion> sent = new TreeMap<>(step.gossip().sent());
             sent.put(peer, record.recordVersion(stamp.owner()));
-            step.gossip = step.gossip.sent(sent);
+            step.setGossip(step.gossip().sent(sent));
         }
     }
 
     void addHeldVersion(NodeId owner) {
-        held.add(step.gossip.versionOf(step.settings.self(), owner));
+        held.add(step.gossip().versionOf(step.settings().self(), owner));
     }
 
     void addRequest(RecordVersion stamp) {

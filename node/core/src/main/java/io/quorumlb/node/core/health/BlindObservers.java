@@ -44,9 +44,9 @@ final class BlindObservers {
     static void check(StepContext step) {
         NodeState state = step.state();
         SortedMap<NodeId, BlindObserver> blind = new TreeMap<>();
-        if (!step.service.blind().isEmpty()) {
+        if (!step.service().blind().isEmpty()) {
             Observations observations = new Observations(state, step.now);
-            step.service.blind().forEach((node, since) -> {
+            step.service().blind().forEach((node, since) -> {
                 if (isReportedHere(step, node) && isStillBlind(step, node, since, observations)) {
                     blind.put(node, since);
                 }
@@ -55,23 +55,23 @@ final class BlindObservers {
         find(state, step.now).forEach((node, found) -> {
             if (isReportedHere(step, node) && blind.putIfAbsent(node, found) == null) {
                 step.logEvent(Severity.WARNING, "blind-observer", "blind observer: %s", found.message());
-                step.dirty = true;
+                step.markDirty();
             }
         });
-        step.service = step.service.with(blind);
+        step.setBlindObservers(blind);
     }
 
     private static boolean isReportedHere(StepContext step, NodeId node) {
-        return node.equals(step.settings.self()) || step.log.leadership() instanceof Leadership.Leading;
+        return node.equals(step.settings().self()) || step.log().leadership() instanceof Leadership.Leading;
     }
 
     private static boolean isStillBlind(StepContext step, NodeId node, BlindObserver blind, Observations observations) {
-        Pool pool = step.log.cluster().model().pools().get(blind.poolId());
+        Pool pool = step.log().cluster().model().pools().get(blind.poolId());
         if (pool == null) {
             return false;
         }
         SortedSet<NodeId> seeingNodes = new TreeSet<>();
-        step.log
+        step.log()
                 .cluster()
                 .model()
                 .presentMembersOf(pool.id())
@@ -81,7 +81,7 @@ final class BlindObservers {
                         .forEach(seen -> seeingNodes.add(seen.observer())));
         if (seeingNodes.contains(node)) {
             step.logEvent(Severity.INFO, "blind-observer-sees", "node %s reaches members again", node);
-            step.dirty = true;
+            step.markDirty();
         } else if (seeingNodes.isEmpty()) {
             step.logEvent(
                     Severity.INFO,
@@ -89,7 +89,7 @@ final class BlindObservers {
                     "no node sees a member of pool %s up any more, which confirms the observations of node %s",
                     pool.name(),
                     node);
-            step.dirty = true;
+            step.markDirty();
         }
         return !seeingNodes.isEmpty() && !seeingNodes.contains(node);
     }

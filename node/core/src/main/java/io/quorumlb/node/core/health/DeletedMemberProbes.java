@@ -17,8 +17,9 @@ final class DeletedMemberProbes {
     /** Returns them by ID, as retired members. The configuration may no longer have them. */
     static IdMap<Member> members(StepContext step) {
         IdMap<Member> members = IdMap.empty();
-        if (step.log.cluster().featureLevel() >= RetentionRules.LEVEL) {
-            for (BuiltTable table : BuiltTable.WITH_DELETED.values(step.datapath.built())) {
+        if (step.log().cluster().featureLevel() >= RetentionRules.LEVEL) {
+            for (BuiltTable table :
+                    BuiltTable.WITH_DELETED.values(step.datapath().built())) {
                 for (TableMember deleted : table.deleted().values()) {
                     Optional<Member> member = member(step, table.generation().poolId(), deleted);
                     members = member.isPresent() ? members.with(deleted.id(), member.get()) : members;

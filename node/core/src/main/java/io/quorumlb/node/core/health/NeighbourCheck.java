@@ -22,7 +22,7 @@ final class NeighbourCheck {
             // The member is this host.
             return Optional.of(passed);
         }
-        return key.map(step.neighbours.byKey()::get)
+        return key.map(step.neighbours().byKey()::get)
                 .flatMap(neighbour -> neighbour.isAbsent()
                         ? Optional.of(new ProbeResult(
                                 false, "no ARP/ND response from " + key.get().address(), false))

@@ -39,11 +39,11 @@ final class ProbeAdmission {
 
     ProbeAdmission(StepContext step) {
         this.step = step;
-        ProbeBacklog backlog = step.probeSchedule.backlog();
+        ProbeBacklog backlog = step.probeSchedule().backlog();
         probed = backlog.probed();
         unprobed = backlog.unprobed();
         nextBatch = backlog.nextBatch();
-        int inFlight = IN_FLIGHT.of(step.probes).orElse(0);
+        int inFlight = IN_FLIGHT.of(step.probes()).orElse(0);
         room = IN_FLIGHT_MAX - inFlight;
         if (inFlight <= BATCH / 2 || nextBatch.map(step.now::reached).orElse(true)) {
             batchRoom = inFlight <= BATCH / 2 ? BATCH : BATCH_AFTER_WAIT;
@@ -53,10 +53,11 @@ final class ProbeAdmission {
 
     /** Restarts the wait for the current batch, which is making progress. */
     static void onFirstProbeSucceeded(StepContext step) {
-        ProbeBacklog backlog = step.probeSchedule.backlog();
+        ProbeBacklog backlog = step.probeSchedule().backlog();
         if (backlog.nextBatch().isPresent()) {
-            step.probeSchedule = step.probeSchedule.withBacklog(
-                    new ProbeBacklog(backlog.probed(), backlog.unprobed(), Optional.of(step.now.plus(BATCH_WAIT_MAX))));
+            step.setProbeSchedule(step.probeSchedule()
+                    .withBacklog(new ProbeBacklog(
+                            backlog.probed(), backlog.unprobed(), Optional.of(step.now.plus(BATCH_WAIT_MAX)))));
         }
     }
 
@@ -90,7 +91,7 @@ final class ProbeAdmission {
 
     /** Returns true if the member's probe may start now. Otherwise the member waits. */
     boolean admit(int member) {
-        if (step.probes.containsKey(member)) {
+        if (step.probes().containsKey(member)) {
             if (room <= 0) {
                 probed = probed.noLaterThan(member, step.now);
                 return false;

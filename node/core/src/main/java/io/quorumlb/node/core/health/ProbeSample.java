@@ -38,18 +38,18 @@ final class ProbeSample {
         slowInterval = pool.monitor().interval().multipliedBy(hubs.spokesPerHub());
         enabled = hubs.isSpoke()
                 && hubs.spokesPerHub() > 1
-                && step.service.wantsOut().isEmpty();
+                && step.service().wantsOut().isEmpty();
         if (enabled) {
-            step.log.cluster().generation(pool.id()).ifPresent(generation -> chooseCanaries(pool, generation));
+            step.log().cluster().generation(pool.id()).ifPresent(generation -> chooseCanaries(pool, generation));
         }
     }
 
     private void chooseCanaries(Pool pool, PoolGeneration generation) {
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         SortedMap<String, List<Integer>> byLink = new TreeMap<>();
         generation.eligible().forEach(eligible -> {
             Member member = cluster.model().members().get(eligible.id());
-            MemberProbe probe = step.probes.get(eligible.id());
+            MemberProbe probe = step.probes().get(eligible.id());
             // A held member is no evidence about this node's link.
             if (member != null
                     && probe != null
@@ -64,7 +64,7 @@ final class ProbeSample {
         });
         byLink.values()
                 .forEach(ids -> canaries.add(
-                        ids.get(EvenChoice.pick(step.settings.self().value(), pool.id(), ids.size()))));
+                        ids.get(EvenChoice.pick(step.settings().self().value(), pool.id(), ids.size()))));
     }
 
     /** Returns true if the longer interval applies to the member. */
@@ -74,7 +74,7 @@ final class ProbeSample {
 
     /** Returns true if the member's turn in the longer interval has come. The turns of the spokes are spread evenly. */
     boolean isDue(Member member, MemberProbe probe) {
-        String phase = step.settings.self().value() + "/" + member.key();
+        String phase = step.settings().self().value() + "/" + member.key();
         return probe.lastResult()
                 .map(last -> step.now.reached(PhasedSchedule.next(last, phase, slowInterval)))
                 .orElse(true);

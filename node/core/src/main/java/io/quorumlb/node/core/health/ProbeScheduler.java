@@ -41,7 +41,7 @@ public final class ProbeScheduler {
     private ProbeScheduler() {}
 
     public static void onProbeFinished(StepContext step, int memberId, long number, ProbeResult result) {
-        MemberProbe probe = step.probes.get(memberId);
+        MemberProbe probe = step.probes().get(memberId);
         Optional<HealthMonitor> monitor = step.monitor(memberId);
         if (probe != null && monitor.isPresent()) {
             MemberProbe noted = probe.withQueue(
@@ -61,7 +61,7 @@ public final class ProbeScheduler {
      */
     public static void onProbeNotSent(StepContext step, int memberId, long number, String error) {
         NetworkPolling.onSendFailure(step, error);
-        MemberProbe probe = step.probes.get(memberId);
+        MemberProbe probe = step.probes().get(memberId);
         if (probe != null) {
             step.putProbe(memberId, probe.withQueue(probe.queue().without(number)));
         }
@@ -69,9 +69,9 @@ public final class ProbeScheduler {
 
     /** Discards the probes in flight after a pause: a response may have arrived while the process was not running. */
     public static void onResume(StepContext step) {
-        Model model = step.log.cluster().model();
+        Model model = step.log().cluster().model();
         for (int id : model.members().keySet()) {
-            MemberProbe probe = step.probes.get(id);
+            MemberProbe probe = step.probes().get(id);
             if (probe != null && !probe.queue().pending().isEmpty()) {
                 step.putProbe(id, probe.withQueue(probe.queue().cleared()));
             }
@@ -99,8 +99,8 @@ public final class ProbeScheduler {
     /** Returns true if the member's latest probes got no response, and no ARP or ND response has arrived since. */
     private static boolean isSilent(StepContext step, int memberId, MemberProbe probe) {
         return probe.silence()
-                .flatMap(silence -> step.probeSchedule
-                        .member(step.log.cluster().model(), memberId)
+                .flatMap(silence -> step.probeSchedule()
+                        .member(step.log().cluster().model(), memberId)
                         .filter(member -> !NeighbourResolution.respondedSince(step, member, silence.since())))
                 .isPresent();
     }
@@ -109,7 +109,7 @@ public final class ProbeScheduler {
             StepContext step, int memberId, HealthMonitor monitor, MemberProbe before, MemberProbe after) {
         boolean begins = before.suspicion() == Suspicion.NONE && after.suspicion() == Suspicion.SUSPECT;
         if (!after.health().equals(before.health())) {
-            step.dirty = true;
+            step.markDirty();
             logHealthChange(
                     step,
                     "member-health",
@@ -118,10 +118,10 @@ public final class ProbeScheduler {
                     healthName(after.health()),
                     after.detail());
         } else if (after.hostUnreachable() != before.hostUnreachable()) {
-            step.dirty = true;
+            step.markDirty();
             logHealthChange(step, "member-host", memberId, hostState(before), hostState(after), after.detail());
         } else if (after.suspicion() != before.suspicion()) {
-            step.dirty = true;
+            step.markDirty();
             // Rate-limits the log line for a flapping member. Its observations still show every change.
             if (begins && before.recheck().allowance().permits(step.now, monitor.interval(), monitor.fall())) {
                 logHealthChange(
@@ -129,7 +129,7 @@ public final class ProbeScheduler {
             }
         }
         // Other changes of the weight travel with the next heartbeat.
-        step.dirty |= after.drains() != before.drains();
+        step.markDirtyIf(after.drains() != before.drains());
         return begins ? after.withRecheck(after.recheck().immediately(step.now)) : after;
     }
 
@@ -143,8 +143,9 @@ public final class ProbeScheduler {
 
     private static void logHealthChange(
             StepContext step, String code, int memberId, String from, String to, String detail) {
-        Member member =
-                step.probeSchedule.member(step.log.cluster().model(), memberId).orElse(null);
+        Member member = step.probeSchedule()
+                .member(step.log().cluster().model(), memberId)
+                .orElse(null);
         step.logEvent(
                 Severity.INFO,
                 code,
@@ -158,47 +159,47 @@ public final class ProbeScheduler {
 
     public static void tick(StepContext step) {
         SuspicionHandler.tick(step);
-        Model model = step.log.cluster().model();
+        Model model = step.log().cluster().model();
         IdMap<Member> deleted = DeletedMemberProbes.members(step);
-        IdMap<Member> deletedBefore = step.probeSchedule.deleted();
+        IdMap<Member> deletedBefore = step.probeSchedule().deleted();
         removeDeletedMembers(step, model, deleted);
         SortedSet<Integer> due = membersDue(step);
         due.addAll(deleted.changedSince(deletedBefore));
-        step.probeSchedule = step.probeSchedule.withDeleted(deleted);
+        step.setProbeSchedule(step.probeSchedule().withDeleted(deleted));
         var admission = new ProbeAdmission(step);
         SortedMap<Integer, ProbeSample> samples = new TreeMap<>();
-        Deadlines deadlines = step.probeSchedule.deadlines();
+        Deadlines deadlines = step.probeSchedule().deadlines();
         for (OptionalInt id = admission.poll(); id.isPresent(); id = admission.poll()) {
             deadlines = schedule(step, id.getAsInt(), deadlines, samples, admission);
         }
         for (int id : due) {
             deadlines = schedule(step, id, deadlines, samples, admission);
         }
-        step.probeSchedule = new ProbeSchedule(model, step.probes, deadlines, admission.backlog(), deleted);
+        step.setProbeSchedule(new ProbeSchedule(model, step.probes(), deadlines, admission.backlog(), deleted));
     }
 
     /** Returns the members whose probes need scheduling now. */
     private static SortedSet<Integer> membersDue(StepContext step) {
-        Model before = step.probeSchedule.model();
-        Model now = step.log.cluster().model();
+        Model before = step.probeSchedule().model();
+        Model now = step.log().cluster().model();
         SortedSet<Integer> due = new TreeSet<>(now.members().changedSince(before.members()));
         for (int pool : now.pools().changedSince(before.pools())) {
-            step.probeSchedule.probedOf(now, pool).forEach(member -> due.add(member.id()));
+            step.probeSchedule().probedOf(now, pool).forEach(member -> due.add(member.id()));
         }
-        due.addAll(step.probes.changedSince(step.probeSchedule.probes()));
-        due.addAll(step.suspicions.byMember().keySet());
-        due.addAll(step.probeSchedule.deadlines().due(step.now));
+        due.addAll(step.probes().changedSince(step.probeSchedule().probes()));
+        due.addAll(step.suspicions().byMember().keySet());
+        due.addAll(step.probeSchedule().deadlines().due(step.now));
         return due;
     }
 
     private static void removeDeletedMembers(StepContext step, Model model, IdMap<Member> probed) {
         SortedSet<Integer> changed = new TreeSet<>(
-                model.members().changedSince(step.probeSchedule.model().members()));
-        changed.addAll(step.probeSchedule.deleted().keySet());
+                model.members().changedSince(step.probeSchedule().model().members()));
+        changed.addAll(step.probeSchedule().deleted().keySet());
         for (int id : changed) {
             Member member = model.members().get(id);
             if ((member == null || member.retired()) && !probed.containsKey(id)) {
-                step.probes = step.probes.without(id);
+                step.setProbes(step.probes().without(id));
             }
         }
     }
@@ -210,8 +211,8 @@ public final class ProbeScheduler {
             Deadlines deadlines,
             SortedMap<Integer, ProbeSample> samples,
             ProbeAdmission admission) {
-        Model model = step.log.cluster().model();
-        Member member = step.probeSchedule.probed(model, id).orElse(null);
+        Model model = step.log().cluster().model();
+        Member member = step.probeSchedule().probed(model, id).orElse(null);
         Pool pool = member == null ? null : model.pools().get(member.poolId());
         if (member == null || pool == null) {
             return deadlines.without(id);
@@ -222,7 +223,7 @@ public final class ProbeScheduler {
                 pool.monitor(),
                 samples.computeIfAbsent(pool.id(), _ -> new ProbeSample(step, pool)),
                 admission);
-        Optional<MemberProbe> probe = step.probes.find(id);
+        Optional<MemberProbe> probe = step.probes().find(id);
         Optional<MonotonicTime> settles = probe.flatMap(known -> known.queue().firstSettlesAt(pool.monitor()));
         if (admission.isWaiting(id)) {
             return settles.map(time -> deadlines.with(id, time)).orElseGet(() -> deadlines.without(id));
@@ -245,16 +246,16 @@ public final class ProbeScheduler {
 
     /** While the switch is empty, all members lack a path, and polling them must leave time to install it. */
     private static MonotonicTime pathRetry(StepContext step) {
-        long periods = 1L + step.log.cluster().model().members().size() / RETRIES_PER_PERIOD;
+        long periods = 1L + step.log().cluster().model().members().size() / RETRIES_PER_PERIOD;
         return step.now.plus(Duration.ofNanos(RETRY.toNanos() * periods));
     }
 
     private static void tick(
             StepContext step, Member member, HealthMonitor monitor, ProbeSample sample, ProbeAdmission admission) {
-        MemberProbe known = step.probes.get(member.id());
+        MemberProbe known = step.probes().get(member.id());
         MemberProbe probe =
                 known == null ? MemberProbe.first(step.now) : countResults(step, member.id(), known, monitor);
-        boolean suspected = step.suspicions.isSuspected(member.id(), step.now);
+        boolean suspected = step.suspicions().isSuspected(member.id(), step.now);
         if (!suspected && probe.recheck().granted() > 0) {
             probe = probe.withRecheck(probe.recheck().withoutGrant());
         }
@@ -291,13 +292,13 @@ public final class ProbeScheduler {
     private static void recheck(
             StepContext step, Member member, HealthMonitor monitor, MemberProbe probe, ProbeAdmission admission) {
         Optional<ProbeRoute> route = route(step, member);
-        if (route.isEmpty() || (step.rechecks.permits(step.now) && !admission.admit(member.id()))) {
+        if (route.isEmpty() || (step.rechecks().permits(step.now) && !admission.admit(member.id()))) {
             step.putProbe(member.id(), probe);
-        } else if (step.rechecks.permits(step.now)) {
-            step.rechecks = step.rechecks.spend(step.now);
+        } else if (step.rechecks().permits(step.now)) {
+            step.setRechecks(step.rechecks().spend(step.now));
             start(step, member, monitor, route.get(), probe.rechecked(step.now, monitor));
         } else {
-            step.rechecks = step.rechecks.skip();
+            step.setRechecks(step.rechecks().skip());
             step.putProbe(member.id(), probe.withRecheck(probe.recheck().after(step.now, monitor.fastInterval())));
         }
     }
@@ -337,7 +338,7 @@ public final class ProbeScheduler {
 
     private static Optional<IpAddress> source(StepContext step, Member member) {
         // Cached per step: hundreds of probes may start from the same few addresses.
-        return step.probeSources.computeIfAbsent(
+        return step.probeSource(
                 new StepContext.ProbeSourceKey(
                         member.segmentId(), member.key().address().family()),
                 _ -> ProbeSource.of(step, member) instanceof ProbeSource.Found(IpAddress address)
@@ -346,6 +347,6 @@ public final class ProbeScheduler {
     }
 
     private static MonotonicTime next(StepContext step, Member member, HealthMonitor monitor) {
-        return PhasedSchedule.next(step.now, step.settings.self().value() + "/" + member.key(), monitor.interval());
+        return PhasedSchedule.next(step.now, step.settings().self().value() + "/" + member.key(), monitor.interval());
     }
 }

@@ -56,64 +56,67 @@ public final class ServiceReadiness {
     private ServiceReadiness() {}
 
     public static void tick(StepContext step) {
-        boolean timing = step.service.faultySince().isPresent()
-                || !step.service.wantsOut().isEmpty();
+        boolean timing = step.service().faultySince().isPresent()
+                || !step.service().wantsOut().isEmpty();
         // Without a running timer, a check that is skipped here follows with the next heartbeat.
         if (timing
-                ? !step.now.reached(step.service.nextCheck())
+                ? !step.now.reached(step.service().nextCheck())
                 : !step.needsChecks()
-                        || step.service.nextCheck().since(step.now).isPositive()) {
+                        || step.service().nextCheck().since(step.now).isPositive()) {
             return;
         }
-        int thousands = step.log.cluster().model().members().size() / 1000;
-        step.service = step.service.withNextCheck(
-                step.now.plus(PERIOD).plus(PERIOD_PER_THOUSAND_MEMBERS.multipliedBy(thousands)));
+        int thousands = step.log().cluster().model().members().size() / 1000;
+        step.setService(step.service()
+                .withNextCheck(step.now.plus(PERIOD).plus(PERIOD_PER_THOUSAND_MEMBERS.multipliedBy(thousands))));
         BlindObservers.check(step);
-        if (step.log.caughtUp()) {
+        if (step.log().caughtUp()) {
             check(step);
         }
     }
 
     private static void check(StepContext step) {
-        boolean in = step.log.cluster().inService(step.settings.self());
-        if (in && step.service.returning()) {
-            step.service = step.service.returned(false);
+        boolean in = step.log().cluster().inService(step.settings().self());
+        if (in && step.service().returning()) {
+            step.setService(step.service().returned(false));
         }
-        if (!in && step.service.wantsOut().isEmpty() && !step.service.returning()) {
+        if (!in && step.service().wantsOut().isEmpty() && !step.service().returning()) {
             // The previous process of this node left service, so the recovery period starts again.
-            step.service =
-                    step.service.leaving(step.log.cluster().outOfService().getOrDefault(step.settings.self(), ""));
+            step.setService(step.service()
+                    .leaving(step.log()
+                            .cluster()
+                            .outOfService()
+                            .getOrDefault(step.settings().self(), "")));
         }
         Optional<String> fault = findFault(step);
         if (fault.isPresent()) {
-            Optional<MonotonicTime> since = step.service.faultySince().or(() -> Optional.of(step.now));
-            step.service = step.service.since(since, Optional.empty());
+            Optional<MonotonicTime> since = step.service().faultySince().or(() -> Optional.of(step.now));
+            step.setService(step.service().since(since, Optional.empty()));
             boolean lasts = step.now.since(since.get()).compareTo(gracePeriod(step)) > 0;
-            if (lasts && step.service.wantsOut().isEmpty()) {
+            if (lasts && step.service().wantsOut().isEmpty()) {
                 requestLeave(step, fault.get());
             }
             return;
         }
-        Optional<MonotonicTime> good = !step.service.wantsOut().isEmpty() && seesAllEligibleUp(step)
-                ? step.service.healthySince().or(() -> Optional.of(step.now))
+        Optional<MonotonicTime> good = !step.service().wantsOut().isEmpty() && seesAllEligibleUp(step)
+                ? step.service().healthySince().or(() -> Optional.of(step.now))
                 : Optional.empty();
-        step.service = step.service.since(Optional.empty(), good);
+        step.setService(step.service().since(Optional.empty(), good));
         boolean lasts = good.filter(since -> step.now.since(since).compareTo(recoveryPeriod(step)) >= 0)
                 .isPresent();
-        if (lasts && !step.service.wantsOut().isEmpty()) {
+        if (lasts && !step.service().wantsOut().isEmpty()) {
             step.logEvent(
                     Severity.INFO,
                     "service-wish",
                     "requesting return to service: local checks match the committed state");
-            step.service = step.service.returned(!in);
-            step.dirty = true;
+            step.setService(step.service().returned(!in));
+            step.markDirty();
         }
     }
 
     private static void requestLeave(StepContext step, String reason) {
         step.logEvent(Severity.WARNING, "service-wish", "requesting to leave service reason=\"%s\"", reason);
-        step.service = step.service.leaving(reason);
-        step.dirty = true;
+        step.setService(step.service().leaving(reason));
+        step.markDirty();
     }
 
     private static Duration gracePeriod(StepContext step) {
@@ -133,7 +136,7 @@ public final class ServiceReadiness {
     }
 
     private static List<HealthMonitor> monitors(StepContext step) {
-        return step.log.cluster().model().pools().values().stream()
+        return step.log().cluster().model().pools().values().stream()
                 .map(Pool::monitor)
                 .toList();
     }
@@ -146,10 +149,11 @@ public final class ServiceReadiness {
             return local;
         }
         if (allRoutersSilent(step)) {
-            return Optional.of("no router responds on " + step.settings.uplink().interfaceName());
+            return Optional.of(
+                    "no router responds on " + step.settings().uplink().interfaceName());
         }
         for (Pool pool : suspectPools(state)) {
-            Optional<PoolGeneration> generation = step.log.cluster().generation(pool.id());
+            Optional<PoolGeneration> generation = step.log().cluster().generation(pool.id());
             if (generation.isPresent()) {
                 Optional<String> found = DigestAgreement.diverged(state, pool, generation.get())
                         .or(() -> Optional.of(generation.get())
@@ -176,11 +180,11 @@ public final class ServiceReadiness {
 
     /** Client packets then arrive through other nodes, but members still send some replies to this one. */
     private static boolean allRoutersSilent(StepContext step) {
-        return !step.settings.nextHops().isEmpty()
-                && step.settings.nextHops().values().stream()
-                        .map(router -> step.neighbours
+        return !step.settings().nextHops().isEmpty()
+                && step.settings().nextHops().values().stream()
+                        .map(router -> step.neighbours()
                                 .byKey()
-                                .get(new NeighbourKey(step.settings.uplink().interfaceName(), router)))
+                                .get(new NeighbourKey(step.settings().uplink().interfaceName(), router)))
                         .allMatch(router -> router != null && router.fellSilent());
     }
 
@@ -205,12 +209,12 @@ public final class ServiceReadiness {
     }
 
     private static boolean seesUp(StepContext step, Pool pool, TableMember member) {
-        MemberProbe probe = step.probes.get(member.id());
+        MemberProbe probe = step.probes().get(member.id());
         return probe != null && probe.up() && probe.fresh(step.now, Verdicts.freshFor(pool.monitor()));
     }
 
     private static boolean seesDown(StepContext step, Pool pool, TableMember member) {
-        MemberProbe probe = step.probes.get(member.id());
+        MemberProbe probe = step.probes().get(member.id());
         return probe != null
                 && probe.health().equals(Optional.of(Health.DOWN))
                 && probe.fresh(step.now, Verdicts.freshFor(pool.monitor()));
@@ -221,7 +225,7 @@ public final class ServiceReadiness {
      * it, for example after a mistake in its health check, and no other node reaches it either.
      */
     private static boolean allAgree(StepContext step, Pool pool, TableMember member) {
-        SortedSet<NodeId> voters = step.settings.voters();
+        SortedSet<NodeId> voters = step.settings().voters();
         List<Observation> votes =
                 Verdicts.fresh(new Observations(step.state(), step.now).of(member.id()), voters, pool.monitor());
         Verdict verdict = Verdicts.of(votes, voters);
@@ -230,11 +234,11 @@ public final class ServiceReadiness {
 
     /** A member that an operator holds up gives no evidence about this node's link. */
     private static boolean heldUp(StepContext step, TableMember member) {
-        return step.log.cluster().heldHealth(member.id()).equals(Optional.of(Health.UP));
+        return step.log().cluster().heldHealth(member.id()).equals(Optional.of(Health.UP));
     }
 
     private static String name(StepContext step, TableMember member) {
-        Member configured = step.log.cluster().model().members().get(member.id());
+        Member configured = step.log().cluster().model().members().get(member.id());
         return configured == null ? member.key().toString() : configured.name();
     }
 
@@ -254,8 +258,8 @@ public final class ServiceReadiness {
      * run.
      */
     private static boolean seesAllEligibleUp(StepContext step) {
-        return step.log.cluster().model().pools().values().stream()
-                .allMatch(pool -> step.log.cluster().generation(pool.id()).stream()
+        return step.log().cluster().model().pools().values().stream()
+                .allMatch(pool -> step.log().cluster().generation(pool.id()).stream()
                         .filter(ServiceReadiness::chosenByHealth)
                         .flatMap(generation -> generation.eligible().stream())
                         .allMatch(member -> heldUp(step, member)

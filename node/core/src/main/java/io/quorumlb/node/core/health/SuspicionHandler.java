@@ -34,10 +34,11 @@ public final class SuspicionHandler {
      * @param suspects the observer's observations of the members that it suspects, with current ages
      */
     public static void onSuspicions(StepContext step, NodeId observer, List<Observation> suspects) {
-        if (suspects.isEmpty() && step.suspicions.isEmpty()) {
+        if (suspects.isEmpty() && step.suspicions().isEmpty()) {
             return;
         }
-        SortedMap<Integer, SortedMap<NodeId, PeerSuspicion>> all = new TreeMap<>(step.suspicions.byMember());
+        SortedMap<Integer, SortedMap<NodeId, PeerSuspicion>> all =
+                new TreeMap<>(step.suspicions().byMember());
         SortedSet<Integer> suspected = new TreeSet<>();
         for (Observation seen : suspects) {
             Optional<HealthMonitor> monitor = step.monitor(seen.memberId());
@@ -55,7 +56,7 @@ public final class SuspicionHandler {
             next.put(observer, new PeerSuspicion(step.now, before.nextGrantAt()));
             return next;
         });
-        step.suspicions = new Suspicions(all);
+        step.setSuspicions(new Suspicions(all));
     }
 
     private static void recordSuspicion(
@@ -69,7 +70,7 @@ public final class SuspicionHandler {
         Optional<PeerSuspicion> before = Optional.ofNullable(observers.get(observer));
         MonotonicTime nextGrantAt = before.map(PeerSuspicion::nextGrantAt).orElse(step.now);
         boolean newer = before.filter(suspicion -> suspicion.fresh(step.now)).isEmpty();
-        MemberProbe probe = step.probes.get(seen.memberId());
+        MemberProbe probe = step.probes().get(seen.memberId());
         if (newer && left.isPositive() && step.now.reached(nextGrantAt) && probe != null && probe.up()) {
             step.putProbe(seen.memberId(), probe.withRecheck(probe.recheck().granted(monitor.fall())));
             nextGrantAt = step.now.plus(monitor.interval());
@@ -79,8 +80,8 @@ public final class SuspicionHandler {
     }
 
     static void tick(StepContext step) {
-        if (!step.suspicions.isEmpty()) {
-            step.suspicions = step.suspicions.pruned(step.now);
+        if (!step.suspicions().isEmpty()) {
+            step.setSuspicions(step.suspicions().pruned(step.now));
         }
     }
 }

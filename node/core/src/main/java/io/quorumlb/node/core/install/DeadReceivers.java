@@ -25,25 +25,25 @@ final class DeadReceivers {
     static void adopt(StepContext step, SwitchSnapshot snapshot) {
         SortedSet<MacAddress> installed = ReadBack.copyReceivers(snapshot);
         SortedSet<NodeId> dead = new TreeSet<>();
-        step.log.cluster().nodeLinks().forEach((node, links) -> {
-            if (!node.equals(step.settings.self())
+        step.log().cluster().nodeLinks().forEach((node, links) -> {
+            if (!node.equals(step.settings().self())
                     && TableGaps.isFailedOver(step, node)
                     && links.values().stream().noneMatch(link -> installed.contains(link.mac()))) {
                 dead.add(node);
             }
         });
-        step.datapath = step.datapath.withTable(step.datapath.table().withDeadReceivers(dead));
+        step.setConnectionTable(step.datapath().table().withDeadReceivers(dead));
     }
 
     static void tick(StepContext step) {
-        SortedSet<NodeId> before = step.datapath.table().deadReceivers();
-        if (before.isEmpty() && step.gateways.paths().isEmpty()) {
+        SortedSet<NodeId> before = step.datapath().table().deadReceivers();
+        if (before.isEmpty() && step.gateways().paths().isEmpty()) {
             return;
         }
         SortedSet<NodeId> dead = new TreeSet<>(before);
         // A node that is cut off takes all others for dead.
-        if (!step.log.isLeaderless() && !new TablePeers(step).isCutOff()) {
-            step.gateways.paths().keySet().stream()
+        if (!step.log().isLeaderless() && !new TablePeers(step).isCutOff()) {
+            step.gateways().paths().keySet().stream()
                     .filter(node -> probeResult(step, node) == PeerPathState.Result.DEAD)
                     .forEach(dead::add);
         }
@@ -51,18 +51,18 @@ final class DeadReceivers {
                 || isRecentlyHeard(step, node)
                 || probeResult(step, node) == PeerPathState.Result.ANSWERS);
         if (!dead.equals(before)) {
-            step.datapath = step.datapath.withTable(step.datapath.table().withDeadReceivers(dead));
+            step.setConnectionTable(step.datapath().table().withDeadReceivers(dead));
         }
     }
 
     private static PeerPathState.Result probeResult(StepContext step, NodeId node) {
-        return Optional.ofNullable(step.gateways.paths().get(node))
+        return Optional.ofNullable(step.gateways().paths().get(node))
                 .map(PeerPathState::result)
                 .orElse(PeerPathState.Result.UNDECIDED);
     }
 
     private static boolean isRecentlyHeard(StepContext step, NodeId node) {
-        return Optional.ofNullable(step.gossip.peers().get(node))
+        return Optional.ofNullable(step.gossip().peers().get(node))
                 .flatMap(record -> record.age(step.now))
                 .filter(age -> age.compareTo(SILENCE) < 0)
                 .isPresent();

@@ -36,7 +36,7 @@ record FlowDifference(
 
     static FlowDifference between(StepContext step, SwitchSnapshot snapshot, SwitchIntent intent) {
         Optional<SortedSet<Integer>> scope = everythingServed(step)
-                ? step.datapath.comparison().basis().flatMap(basis -> basis.scope(intent))
+                ? step.datapath().comparison().basis().flatMap(basis -> basis.scope(intent))
                 : Optional.empty();
         FlowDifference difference = within(scope, step, snapshot, intent);
         // Only a comparison of all flows detects that two pools need a flow with the same key.
@@ -50,10 +50,10 @@ record FlowDifference(
         // Shared flows and flows that move between pools must change in one bundle.
         boolean independent = scope.filter(pools -> !pools.contains(0)).isPresent();
         Optional<SortedSet<Integer>> batch = scope.filter(pools -> independent && pools.size() > POOLS_MAX)
-                .flatMap(pools -> step.datapath.comparison().basis().map(basis -> basis.next(pools, POOLS_MAX)));
+                .flatMap(pools -> step.datapath().comparison().basis().map(basis -> basis.next(pools, POOLS_MAX)));
         Optional<SortedSet<Integer>> compared = batch.or(() -> scope);
         FlowSet held = compared.map(snapshot.own()::only).orElse(snapshot.own());
-        RetainedFlows retained = step.datapath.quarantine().retained();
+        RetainedFlows retained = step.datapath().quarantine().retained();
         Optional<FlowSet> complete = compared.isPresent() ? Optional.empty() : Optional.of(allFlows(step, intent));
         FlowSet desired = complete.map(all -> retained.merge(all, held))
                 .orElseGet(() -> Pipeline.flowSet(intent, compared.orElseThrow()));
@@ -76,7 +76,7 @@ record FlowDifference(
 
     /** The verification of a change needs the same flows as the change itself. */
     private static FlowSet allFlows(StepContext step, SwitchIntent intent) {
-        return step.datapath
+        return step.datapath()
                 .comparison()
                 .attempt()
                 .filter(sent -> sent.intent().equals(intent))
@@ -86,7 +86,7 @@ record FlowDifference(
 
     /** Returns true if the intent alone decides which flows the switch should hold. */
     static boolean everythingServed(StepContext step) {
-        return step.datapath.quarantine().retained().isEmpty();
+        return step.datapath().quarantine().retained().isEmpty();
     }
 
     /** Returns the installed groups of the given pools. */

@@ -51,11 +51,11 @@ public final class FlowReconciler {
     private FlowReconciler() {}
 
     public static void onSwitchRead(StepContext step, SwitchSnapshot snapshot, long flowModsSent) {
-        if (step.datapath.phase() == Phase.READING_IN_DOUBT) {
+        if (step.datapath().phase() == Phase.READING_IN_DOUBT) {
             requestFullDump(step);
             return;
         }
-        if (step.datapath.snapshot().isEmpty()) {
+        if (step.datapath().snapshot().isEmpty()) {
             step.logEvent(
                     Severity.INFO,
                     "switch-read",
@@ -67,19 +67,21 @@ public final class FlowReconciler {
         checkForeignFlows(step, snapshot);
         SwitchOutages.onRead(step, snapshot);
         Optional<SortedSet<Integer>> changed =
-                step.datapath.snapshot().flatMap(before -> ReadBack.changedPools(before, snapshot));
+                step.datapath().snapshot().flatMap(before -> ReadBack.changedPools(before, snapshot));
         boolean compared = FlowDifference.everythingServed(step)
-                && step.datapath.verified().isPresent()
-                && step.datapath.verified().equals(step.datapath.compared());
+                && step.datapath().verified().isPresent()
+                && step.datapath().verified().equals(step.datapath().compared());
         // Almost every audit finds the same flows as before, and then the derived state stays valid.
         if (compared && changed.filter(SortedSet::isEmpty).isPresent()) {
-            step.datapath = step.datapath.readUnchanged(snapshot, step.now, flowModsSent);
-        } else if (changed.isPresent() && step.datapath.comparison().basis().isPresent()) {
+            step.setDatapath(step.datapath().readUnchanged(snapshot, step.now, flowModsSent));
+        } else if (changed.isPresent() && step.datapath().comparison().basis().isPresent()) {
             SortedSet<Integer> pools = changed.get();
-            step.datapath = step.datapath.readSuspecting(
-                    snapshot, InstalledDigests.changed(step, snapshot, pools), pools, step.now, flowModsSent);
+            step.setDatapath(step.datapath()
+                    .readSuspecting(
+                            snapshot, InstalledDigests.changed(step, snapshot, pools), pools, step.now, flowModsSent));
         } else {
-            step.datapath = step.datapath.read(snapshot, InstalledDigests.of(step, snapshot), step.now, flowModsSent);
+            step.setDatapath(
+                    step.datapath().read(snapshot, InstalledDigests.of(step, snapshot), step.now, flowModsSent));
         }
     }
 
@@ -88,20 +90,20 @@ public final class FlowReconciler {
      * external changes.
      */
     public static void onPoolsRead(StepContext step, SortedSet<Integer> pools, SwitchSnapshot part, long flowModsSent) {
-        Optional<SwitchSnapshot> before = step.datapath.snapshot();
-        boolean change = step.datapath.comparison().attempt().isPresent();
-        if (before.isEmpty() || !change || step.datapath.phase() == Phase.READING_IN_DOUBT) {
+        Optional<SwitchSnapshot> before = step.datapath().snapshot();
+        boolean change = step.datapath().comparison().attempt().isPresent();
+        if (before.isEmpty() || !change || step.datapath().phase() == Phase.READING_IN_DOUBT) {
             // The knowledge of the other flows was invalidated in the meantime.
             requestFullDump(step);
             return;
         }
         SwitchSnapshot snapshot = ReadBack.merge(before.get(), pools, part);
-        step.datapath =
-                step.datapath.readPools(snapshot, InstalledDigests.changed(step, snapshot, pools), flowModsSent);
+        step.setDatapath(
+                step.datapath().readPools(snapshot, InstalledDigests.changed(step, snapshot, pools), flowModsSent));
     }
 
     private static void checkForeignFlows(StepContext step, SwitchSnapshot snapshot) {
-        int before = step.datapath.snapshot().map(old -> old.foreign().size()).orElse(0);
+        int before = step.datapath().snapshot().map(old -> old.foreign().size()).orElse(0);
         if (snapshot.foreign().size() != before) {
             step.logEvent(
                     Severity.WARNING,
@@ -113,13 +115,13 @@ public final class FlowReconciler {
                             .findFirst()
                             .map(flow -> " first=\"" + flow.flow() + "\"")
                             .orElse(""));
-            step.dirty = true;
+            step.markDirty();
         }
     }
 
     public static void onChangeApplied(StepContext step) {
         // Only a read-back shows whether the switch holds the flows that were sent.
-        step.datapath
+        step.datapath()
                 .comparison()
                 .attempt()
                 .flatMap(SwitchComparison.Attempt::pools)
@@ -131,7 +133,7 @@ public final class FlowReconciler {
      * fails.
      */
     public static void onChangeUnconfirmed(StepContext step, String reason) {
-        boolean again = step.datapath
+        boolean again = step.datapath()
                 .comparison()
                 .attempt()
                 .filter(attempt -> attempt.count() > 1)
@@ -149,34 +151,36 @@ public final class FlowReconciler {
 
     /** Verifies the flows again after a process pause. */
     public static void onResume(StepContext step) {
-        step.datapath = step.datapath.unverified();
+        step.setDatapath(step.datapath().unverified());
         TableGaps.onResume(step);
-        if (step.datapath.phase() == Phase.READING) {
-            step.datapath = step.datapath.withPhase(Phase.READING_IN_DOUBT);
-        } else if (step.datapath.phase() != Phase.IDLE) {
+        if (step.datapath().phase() == Phase.READING) {
+            step.setDatapath(step.datapath().withPhase(Phase.READING_IN_DOUBT));
+        } else if (step.datapath().phase() != Phase.IDLE) {
             // The call in flight may predate the pause.
-            step.datapath = step.datapath.readAgain(step.now);
-        } else if (step.datapath.snapshot().isPresent()) {
+            step.setDatapath(step.datapath().readAgain(step.now));
+        } else if (step.datapath().snapshot().isPresent()) {
             requestFullDump(step);
         }
     }
 
     public static void onSwitchFailed(StepContext step, String reason) {
-        if (!reason.equals(step.datapath.dump().failure())) {
+        if (!reason.equals(step.datapath().dump().failure())) {
             step.logEvent(Severity.WARNING, "switch-failed", "switch unavailable reason=\"%s\"", reason);
-            step.dirty = true;
+            step.markDirty();
         }
-        if (step.datapath.phase() != Phase.CHANGING) {
+        if (step.datapath().phase() != Phase.CHANGING) {
             SwitchOutages.onLost(step);
         }
-        step.datapath = step.datapath.failed(reason, step.now.plus(RETRY));
+        step.setDatapath(step.datapath().failed(reason, step.now.plus(RETRY)));
     }
 
     /** Processing a flow dump threw an exception. Nothing counts as verified until a later dump was processed. */
     public static void onDumpDiscarded(StepContext step) {
-        step.datapath = step.datapath.snapshot().isEmpty()
-                ? step.datapath.failed("an internal error prevents reading its flows", step.now.plus(CHANGE_RETRY))
-                : step.datapath.unverified().withPhase(Phase.IDLE).readAgain(step.now.plus(CHANGE_RETRY));
+        step.setDatapath(
+                step.datapath().snapshot().isEmpty()
+                        ? step.datapath()
+                                .failed("an internal error prevents reading its flows", step.now.plus(CHANGE_RETRY))
+                        : step.datapath().unverified().withPhase(Phase.IDLE).readAgain(step.now.plus(CHANGE_RETRY)));
     }
 
     /**
@@ -184,47 +188,50 @@ public final class FlowReconciler {
      * the loss.
      */
     public static void onConnectionLost(StepContext step, String reason) {
-        if (step.datapath.phase() == Phase.IDLE) {
+        if (step.datapath().phase() == Phase.IDLE) {
             onSwitchFailed(step, reason);
         } else {
             SwitchOutages.onLost(step);
-            step.datapath = step.datapath.invalidated();
-            if (step.datapath.phase() == Phase.READING) {
-                step.datapath = step.datapath.withPhase(Phase.READING_IN_DOUBT);
+            step.setDatapath(step.datapath().invalidated());
+            if (step.datapath().phase() == Phase.READING) {
+                step.setDatapath(step.datapath().withPhase(Phase.READING_IN_DOUBT));
             }
         }
     }
 
     /** Discards all knowledge of the switch and schedules a full dump. */
     static void invalidate(StepContext step) {
-        step.datapath = step.datapath.invalidated().readAgain(step.now);
+        step.setDatapath(step.datapath().invalidated().readAgain(step.now));
     }
 
     public static void tick(StepContext step) {
-        if (step.datapath.phase() != Phase.IDLE) {
+        if (step.datapath().phase() != Phase.IDLE) {
             adoptRevisionWithoutChanges(step);
             return;
         }
-        if (step.datapath.snapshot().isEmpty()) {
-            if (step.now.reached(step.datapath.dump().at())) {
+        if (step.datapath().snapshot().isEmpty()) {
+            if (step.now.reached(step.datapath().dump().at())) {
                 requestFullDump(step);
             }
             return;
         }
         FlowRepair.tick(step);
-        SwitchSnapshot snapshot = step.datapath.snapshot().get();
-        if (step.log.caughtUp()) {
-            if (!step.fingerprint.accepted()) {
+        SwitchSnapshot snapshot = step.datapath().snapshot().get();
+        if (step.log().caughtUp()) {
+            if (!step.fingerprint().accepted()) {
                 HashFingerprint.prepare(step, snapshot);
             } else {
                 reconcile(step, snapshot);
             }
-        } else if (step.log.frozen(step.now)) {
+        } else if (step.log().frozen(step.now)) {
             TableGaps.stopDropping(step, snapshot);
         }
-        if (step.datapath.phase() == Phase.IDLE
+        if (step.datapath().phase() == Phase.IDLE
                 && (auditDue(step)
-                        || step.datapath.readAgainAt().filter(step.now::reached).isPresent())) {
+                        || step.datapath()
+                                .readAgainAt()
+                                .filter(step.now::reached)
+                                .isPresent())) {
             requestFullDump(step);
         }
     }
@@ -232,8 +239,8 @@ public final class FlowReconciler {
     /** Brings the switch to the desired state. Nearly every step finds the inputs unchanged and returns at once. */
     private static void reconcile(StepContext step, SwitchSnapshot snapshot) {
         SwitchState.ReconcileInputs inputs = inputs(step);
-        if (step.datapath.compared().isPresent()
-                && step.datapath.reconciledInputs().equals(Optional.of(inputs))) {
+        if (step.datapath().compared().isPresent()
+                && step.datapath().reconciledInputs().equals(Optional.of(inputs))) {
             return;
         }
         if (verifiesLastChange(step, snapshot, inputs)) {
@@ -244,42 +251,41 @@ public final class FlowReconciler {
             QuarantineInstaller.install(step, snapshot, desired.get(), rest -> compare(step, snapshot, rest));
         } else {
             // A port or interface is missing.
-            step.datapath = step.datapath.withRevisions(
-                    step.datapath.revisions().revoked().withDesired(Optional.empty()));
+            step.setRevisions(step.datapath().revisions().revoked().withDesired(Optional.empty()));
         }
-        step.datapath = step.datapath.withReconciledInputs(Optional.of(inputs));
+        step.setDatapath(step.datapath().withReconciledInputs(Optional.of(inputs)));
     }
 
     private static SwitchState.ReconcileInputs inputs(StepContext step) {
         return new SwitchState.ReconcileInputs(
-                step.log.cluster(),
-                step.neighbours.version(),
-                step.network.view(),
-                step.datapath.dump().version(),
-                step.datapath.table().filling(),
-                step.datapath.table().deadReceivers());
+                step.log().cluster(),
+                step.neighbours().version(),
+                step.network().view(),
+                step.datapath().dump().version(),
+                step.datapath().table().filling(),
+                step.datapath().table().deadReceivers());
     }
 
     /** Updates the served pools and returns the desired state; empty while a port or interface is missing. */
     private static Optional<SwitchIntent> intent(
             StepContext step, SwitchSnapshot snapshot, SwitchState.ReconcileInputs inputs) {
         SortedSet<Integer> scope =
-                step.datapath.reconciledInputs().flatMap(inputs::changedPools).orElseGet(() -> all(step));
+                step.datapath().reconciledInputs().flatMap(inputs::changedPools).orElseGet(() -> all(step));
         if (!scope.isEmpty()) {
             SwitchIntents.updateServedPools(step, scope);
-            step.datapath = step.datapath.withInstalled(InstalledDigests.withCurrentSets(step, snapshot, scope));
+            step.setDatapath(step.datapath().withInstalled(InstalledDigests.withCurrentSets(step, snapshot, scope)));
         }
         return SwitchIntents.intent(step, snapshot);
     }
 
     /** Verifies a revision that changes no flow without waiting for the audit, which takes seconds on a large switch. */
     private static void adoptRevisionWithoutChanges(StepContext step) {
-        SwitchState before = step.datapath;
-        ClusterState cluster = step.log.cluster();
+        SwitchState before = step.datapath();
+        ClusterState cluster = step.log().cluster();
         boolean worthComputing = before.phase() == Phase.READING
                 && before.verified().isPresent()
                 && before.revisions().examined() < cluster.revision()
-                && step.log.caughtUp()
+                && step.log().caughtUp()
                 && before.reconciledInputs()
                         .map(SwitchState.ReconcileInputs::cluster)
                         .filter(last -> last.revision() < cluster.revision()
@@ -294,7 +300,7 @@ public final class FlowReconciler {
                     .filter(intent -> before.verified().equals(Optional.of(intent)))
                     .map(intent -> RevisionVerifier.source(step, intent));
             step.rollBack(checkpoint);
-            step.datapath = before.withRevisions(before.revisions().withExamined(cluster.revision()));
+            step.setDatapath(before.withRevisions(before.revisions().withExamined(cluster.revision())));
             unchanged.ifPresent(source -> RevisionVerifier.onDesired(step, source));
         }
     }
@@ -306,10 +312,10 @@ public final class FlowReconciler {
      */
     private static boolean verifiesLastChange(
             StepContext step, SwitchSnapshot snapshot, SwitchState.ReconcileInputs inputs) {
-        Optional<SwitchIntent> sent = step.datapath.comparison().attempt().map(SwitchComparison.Attempt::intent);
+        Optional<SwitchIntent> sent = step.datapath().comparison().attempt().map(SwitchComparison.Attempt::intent);
         if (sent.isEmpty()
-                || step.datapath.compared().isPresent()
-                || step.datapath
+                || step.datapath().compared().isPresent()
+                || step.datapath()
                         .reconciledInputs()
                         .filter(inputs::differsOnlyInDump)
                         .isPresent()) {
@@ -318,7 +324,7 @@ public final class FlowReconciler {
         FlowDifference difference = FlowDifference.between(step, snapshot, sent.get());
         if (difference.delta().isEmpty() && difference.batch().isEmpty()) {
             onMatched(step, snapshot, sent.get(), difference);
-            step.continues = true;
+            step.continueAtOnce();
             return true;
         }
         return false;
@@ -327,19 +333,19 @@ public final class FlowReconciler {
     /** Returns the configured pools and the deleted pools that are still served. */
     private static SortedSet<Integer> all(StepContext step) {
         SortedSet<Integer> all =
-                new TreeSet<>(step.log.cluster().model().pools().keySet());
-        step.datapath.dump().installed().keySet().forEach(set -> all.add(SlotSets.poolOf(set)));
-        all.addAll(step.datapath.built().keySet());
-        all.addAll(step.datapath.serving().keySet());
-        all.addAll(step.datapath.quarantine().unbuilt().keySet());
+                new TreeSet<>(step.log().cluster().model().pools().keySet());
+        step.datapath().dump().installed().keySet().forEach(set -> all.add(SlotSets.poolOf(set)));
+        all.addAll(step.datapath().built().keySet());
+        all.addAll(step.datapath().serving().keySet());
+        all.addAll(step.datapath().quarantine().unbuilt().keySet());
         return all;
     }
 
     private static boolean auditDue(StepContext step) {
-        Duration period = step.datapath.outage().isRecent(step.now)
+        Duration period = step.datapath().outage().isRecent(step.now)
                 ? RECOVERY_AUDIT_PERIOD
-                : auditPeriod(step.datapath.dump().took());
-        return step.now.reached(step.datapath.dump().at().plus(period));
+                : auditPeriod(step.datapath().dump().took());
+        return step.now.reached(step.datapath().dump().at().plus(period));
     }
 
     /**
@@ -353,18 +359,18 @@ public final class FlowReconciler {
     }
 
     private static void requestFullDump(StepContext step) {
-        step.datapath = step.datapath.dumpRequested(step.now);
+        step.setDatapath(step.datapath().dumpRequested(step.now));
         step.emit(new NodeEffect.ReadSwitch());
     }
 
     private static void requestPoolDump(StepContext step, SortedSet<Integer> pools) {
-        step.datapath = step.datapath.withPhase(Phase.READING);
+        step.setDatapath(step.datapath().withPhase(Phase.READING));
         step.emit(new NodeEffect.ReadPools(pools));
     }
 
     private static void compare(StepContext step, SwitchSnapshot snapshot, SwitchIntent intent) {
         RevisionVerifier.onDesired(step, RevisionVerifier.source(step, intent));
-        if (step.datapath.compared().equals(Optional.of(intent))) {
+        if (step.datapath().compared().equals(Optional.of(intent))) {
             return;
         }
         FlowDifference difference = FlowDifference.between(step, snapshot, intent);
@@ -373,7 +379,7 @@ public final class FlowReconciler {
             onMatched(step, snapshot, intent, difference);
             return;
         }
-        Optional<SwitchComparison.Attempt> attempt = step.datapath
+        Optional<SwitchComparison.Attempt> attempt = step.datapath()
                 .comparison()
                 .attempt()
                 .filter(last -> last.intent().equals(intent));
@@ -386,7 +392,7 @@ public final class FlowReconciler {
                         delta.size(),
                         summarize(delta));
             }
-            step.datapath = step.datapath.waiting(intent);
+            step.setDatapath(step.datapath().waiting(intent));
             return;
         }
         if (FlowRepair.admitRepair(step, snapshot, intent, delta)) {
@@ -396,33 +402,34 @@ public final class FlowReconciler {
                     step.now.plus(CHANGE_RETRY),
                     difference.affected(),
                     difference.complete());
-            step.datapath = step.datapath.changing(next, difference.scope());
+            step.setDatapath(step.datapath().changing(next, difference.scope()));
             step.emit(new NodeEffect.ChangeSwitch(delta));
         }
-        step.dirty = true;
+        step.markDirty();
     }
 
     private static void onMatched(
             StepContext step, SwitchSnapshot snapshot, SwitchIntent intent, FlowDifference difference) {
         if (difference.batch().isPresent()) {
             SortedSet<Integer> batch = difference.batch().get();
-            step.datapath = step.datapath.withInstalled(InstalledDigests.changed(step, snapshot, batch));
+            step.setDatapath(step.datapath().withInstalled(InstalledDigests.changed(step, snapshot, batch)));
             SortedSet<Integer> left = new TreeSet<>(difference.scope().orElseThrow());
             left.removeAll(batch);
-            step.datapath = step.datapath.matched(intent, batch, left);
-            step.continues = true;
-            step.dirty = true;
+            step.setDatapath(step.datapath().matched(intent, batch, left));
+            step.continueAtOnce();
+            step.markDirty();
             return;
         }
-        if (!step.datapath.verified().equals(Optional.of(intent))) {
+        if (!step.datapath().verified().equals(Optional.of(intent))) {
             // The dump may have been interpreted with earlier table definitions.
-            step.datapath = step.datapath.withInstalled(difference
-                    .scope()
-                    .map(pools -> InstalledDigests.changed(step, snapshot, pools))
-                    .orElseGet(() -> InstalledDigests.of(step, snapshot)));
-            step.dirty = true;
+            step.setDatapath(step.datapath()
+                    .withInstalled(difference
+                            .scope()
+                            .map(pools -> InstalledDigests.changed(step, snapshot, pools))
+                            .orElseGet(() -> InstalledDigests.of(step, snapshot))));
+            step.markDirty();
         }
-        step.datapath = step.datapath.matched(intent);
+        step.setDatapath(step.datapath().matched(intent));
         SwitchOutages.onVerified(step);
     }
 

@@ -27,15 +27,15 @@ public final class FlowRepair {
 
     /** Schedules a flow dump ahead of the next audit, because another program changed flows. */
     public static void onFlowsModified(StepContext step) {
-        if (step.datapath.snapshot().isEmpty()) {
+        if (step.datapath().snapshot().isEmpty()) {
             return;
         }
-        Duration pause = step.datapath.repairs().contested().isPresent() ? DUMP_INTERVAL_CONTESTED : DUMP_INTERVAL;
+        Duration pause = step.datapath().repairs().contested().isPresent() ? DUMP_INTERVAL_CONTESTED : DUMP_INTERVAL;
         // A dump in progress may already have passed the changed flow.
         MonotonicTime last =
-                step.datapath.phase() == Phase.IDLE ? step.datapath.dump().at() : step.now;
+                step.datapath().phase() == Phase.IDLE ? step.datapath().dump().at() : step.now;
         MonotonicTime at = last.plus(pause);
-        step.datapath = step.datapath.readAgain(step.now.reached(at) ? step.now : at);
+        step.setDatapath(step.datapath().readAgain(step.now.reached(at) ? step.now : at));
     }
 
     /**
@@ -47,10 +47,10 @@ public final class FlowRepair {
         if (!hasMatchedBefore(step, intent)) {
             return true;
         }
-        RepairState before = step.datapath.repairs();
+        RepairState before = step.datapath().repairs();
         MonotonicTime at = before.nextAt(step.now);
         if (!step.now.reached(at)) {
-            step.datapath = step.datapath.waiting(intent).readAgain(at);
+            step.setDatapath(step.datapath().waiting(intent).readAgain(at));
             return false;
         }
         List<FlowDifference> found = FlowDifference.of(snapshot.own().sorted(), delta);
@@ -58,7 +58,7 @@ public final class FlowRepair {
             // Only an unused meter is deleted, such as one left by a change that was interrupted.
             return true;
         }
-        step.datapath = step.datapath.repaired(found, step.now);
+        step.setDatapath(step.datapath().repaired(found, step.now));
         if (before.contested().isEmpty()) {
             step.logEvent(
                     Severity.WARNING,
@@ -66,7 +66,7 @@ public final class FlowRepair {
                     "another program changed quorumlb flows; repairing %d: %s",
                     found.size(),
                     RepairState.summarize(found));
-            step.datapath
+            step.datapath()
                     .repairs()
                     .contested()
                     .ifPresent(flow -> step.logEvent(
@@ -81,22 +81,23 @@ public final class FlowRepair {
 
     /** The loss of all flows changes the intent, because the node then fills its connection table. */
     private static boolean hasMatchedBefore(StepContext step, SwitchIntent intent) {
-        Optional<SwitchIntent> matched = step.datapath.comparison().lastMatched();
+        Optional<SwitchIntent> matched = step.datapath().comparison().lastMatched();
         return matched.equals(Optional.of(intent))
-                || (!step.datapath.table().receiving()
+                || (!step.datapath().table().receiving()
                         && matched.isPresent()
                         && matched.equals(intent.replication().map(copies -> intent.with(copies.withFilling(false)))));
     }
 
     static void tick(StepContext step) {
-        if (step.datapath.repairs().isContestOver(step.now)) {
-            step.datapath = step.datapath.withRepairs(step.datapath.repairs().withoutContest(step.now));
+        if (step.datapath().repairs().isContestOver(step.now)) {
+            step.setDatapath(
+                    step.datapath().withRepairs(step.datapath().repairs().withoutContest(step.now)));
             step.logEvent(
                     Severity.INFO,
                     "switch-contest-over",
                     "external flow changes have stopped repaired=%d",
-                    step.datapath.repairs().counts().total());
-            step.dirty = true;
+                    step.datapath().repairs().counts().total());
+            step.markDirty();
         }
     }
 }

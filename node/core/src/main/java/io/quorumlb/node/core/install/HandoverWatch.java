@@ -39,32 +39,32 @@ public final class HandoverWatch {
 
     private HandoverWatch(StepContext step) {
         this.step = step;
-        this.cluster = step.log.cluster();
+        this.cluster = step.log().cluster();
 
         this.verifiedListeners = cluster.handovers().listeners().isEmpty()
                 ? new TreeMap<>()
-                : step.datapath.comparison().verifiedListeners();
-        this.inTraffic = cluster.nodes().isForwarding(step.settings.self())
+                : step.datapath().comparison().verifiedListeners();
+        this.inTraffic = cluster.nodes().isForwarding(step.settings().self())
                 && step.state().ready();
     }
 
     public static void tick(StepContext step) {
-        HandoverWatchState known = step.datapath.handovers();
-        IdMap<PoolHandover> running = step.log.cluster().handovers().pools();
+        HandoverWatchState known = step.datapath().handovers();
+        IdMap<PoolHandover> running = step.log().cluster().handovers().pools();
         if (running.isEmpty() && known.pools().isEmpty()) {
             return;
         }
-        var inputs = DecisionInputs.of(running, step.datapath.comparison());
+        var inputs = DecisionInputs.of(running, step.datapath().comparison());
         boolean periodic = step.now.reached(known.nextCheck());
         if (inputs.isSameAs(known.inputs()) && !periodic) {
             return;
         }
         SortedSet<Integer> pools = new TreeSet<>(running.changedSince(known.running()));
-        boolean all = periodic || step.datapath.snapshot().isEmpty();
+        boolean all = periodic || step.datapath().snapshot().isEmpty();
         pools.addAll(all ? running.keySet() : known.uninstalled());
         IdMap<Progress> next = pools.isEmpty() ? known.pools() : new HandoverWatch(step).check(known.pools(), pools);
         pools.removeIf(pool -> next.find(pool).map(Progress::installed).orElse(!running.containsKey(pool)));
-        step.datapath = step.datapath.withHandovers(
+        step.setHandoverWatch(
                 new HandoverWatchState(next, running, pools, inputs, all ? step.now.plus(PERIOD) : known.nextCheck()));
     }
 
@@ -93,16 +93,16 @@ public final class HandoverWatch {
         Progress last = known.filter(progress -> progress.revision() == handover.revision())
                 .orElseGet(() -> new Progress(handover.revision(), false, step.now, false));
         boolean installed = last.installed() || (isInstalled(pool, handover) && hasListeners(pool));
-        boolean readable = step.datapath.snapshot().isPresent();
+        boolean readable = step.datapath().snapshot().isPresent();
         MonotonicTime activeAt = inTraffic && !(last.installed() && readable)
                 ? step.now
-                : Optional.ofNullable(step.counters.olderActiveAt().get(pool))
+                : Optional.ofNullable(step.counters().olderActiveAt().get(pool))
                         .filter(diverted -> diverted.reached(last.activeAt()))
                         .orElse(last.activeAt());
-        MonotonicTime observedUntil = readable ? step.datapath.dump().at() : step.now;
+        MonotonicTime observedUntil = readable ? step.datapath().dump().at() : step.now;
         boolean quiet = observedUntil.reached(activeAt.plus(timeout));
         // The leader waits for both.
-        step.dirty |= installed != last.installed() || quiet != last.quiet();
+        step.markDirtyIf(installed != last.installed() || quiet != last.quiet());
         return new Progress(handover.revision(), installed, activeAt, quiet);
     }
 
@@ -110,7 +110,7 @@ public final class HandoverWatch {
     private boolean hasListeners(int pool) {
         return cluster.listenersReaching(pool).stream()
                 .filter(listener -> cluster.handovers().listeners().containsKey(listener.id())
-                        && step.datapath
+                        && step.datapath()
                                 .quarantine()
                                 .of(Defect.Scope.LISTENER, listener.id())
                                 .isEmpty())
@@ -121,7 +121,7 @@ public final class HandoverWatch {
     private boolean isInstalled(int pool, PoolHandover handover) {
         long generation = cluster.generationNumber(pool);
         return generation == 0
-                || step.datapath
+                || step.datapath()
                         .comparison()
                         .verifiedPool(pool)
                         .filter(served -> served.generation() == generation)

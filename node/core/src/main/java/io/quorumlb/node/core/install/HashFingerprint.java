@@ -6,7 +6,6 @@ import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
-import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -52,14 +51,14 @@ public final class HashFingerprint {
     private HashFingerprint() {}
 
     public static void invalidate(StepContext step) {
-        step.fingerprint = step.fingerprint.invalidated();
+        step.setFingerprint(step.fingerprint().invalidated());
     }
 
     public static void onTaken(StepContext step, long number, Fingerprint fingerprint) {
-        if (number != step.fingerprint.number()) {
+        if (number != step.fingerprint().number()) {
             return;
         }
-        if (!step.fingerprint.known().equals(Optional.of(fingerprint))) {
+        if (!step.fingerprint().known().equals(Optional.of(fingerprint))) {
             String reason = fingerprint.markError().isEmpty() ? fingerprint.datapathError() : fingerprint.markError();
             step.logEvent(
                     Severity.INFO,
@@ -69,23 +68,24 @@ public final class HashFingerprint {
                     fingerprint.datapath().map(Digest::toString).orElse("none"),
                     fingerprint.mark().map(Digest::toString).orElse("none"),
                     reason.isEmpty() ? "" : " reason=\"" + reason + "\"");
-            step.dirty = true;
+            step.markDirty();
         }
         boolean harmless = !fingerprint.isComplete()
-                && fingerprint.supports(step.log.cluster().slotFunction());
-        step.fingerprint = step.fingerprint.taken(fingerprint, step.now, step.now.plus(harmless ? SLOW_RETRY : RETRY));
+                && fingerprint.supports(step.log().cluster().slotFunction());
+        step.setFingerprint(
+                step.fingerprint().taken(fingerprint, step.now, step.now.plus(harmless ? SLOW_RETRY : RETRY)));
     }
 
     public static void onFailed(StepContext step, long number, String reason) {
-        if (number != step.fingerprint.number()) {
+        if (number != step.fingerprint().number()) {
             return;
         }
-        if (!step.fingerprint.problem().equals(reason)) {
+        if (!step.fingerprint().problem().equals(reason)) {
             step.logEvent(
                     Severity.WARNING, "fingerprint-failed", "cannot take the hash fingerprint reason=\"%s\"", reason);
-            step.dirty = true;
+            step.markDirty();
         }
-        step.fingerprint = step.fingerprint.failed(reason, step.now.plus(RETRY));
+        step.setFingerprint(step.fingerprint().failed(reason, step.now.plus(RETRY)));
     }
 
     public static void onRuleRepaired(StepContext step, String difference) {
@@ -103,56 +103,58 @@ public final class HashFingerprint {
                 "slot-rule-failed",
                 "cannot restore the nftables rule of the slot function reason=\"%s\"",
                 reason);
-        step.fingerprint = step.fingerprint.withoutMarks(reason, step.now.plus(RETRY));
-        step.dirty = true;
+        step.setFingerprint(step.fingerprint().withoutMarks(reason, step.now.plus(RETRY)));
+        step.markDirty();
     }
 
     public static void tick(StepContext step) {
-        step.datapath.snapshot().ifPresent(snapshot -> {
-            if (step.fingerprint.needed() && step.now.reached(step.fingerprint.tryAt()) && isPrepared(snapshot)) {
-                step.fingerprint = step.fingerprint.requested(step.now.plus(REQUEST_TIMEOUT));
+        step.datapath().snapshot().ifPresent(snapshot -> {
+            if (step.fingerprint().needed()
+                    && step.now.reached(step.fingerprint().tryAt())
+                    && isPrepared(snapshot)) {
+                step.setFingerprint(step.fingerprint().requested(step.now.plus(REQUEST_TIMEOUT)));
                 step.emit(new NodeEffect.TakeFingerprint(
-                        step.fingerprint.number(), router(snapshot), own(step, snapshot)));
+                        step.fingerprint().number(), router(snapshot), own(step, snapshot)));
             }
         });
         compareWithPeers(step);
     }
 
     private static void compareWithPeers(StepContext step) {
-        if (step.fingerprint.known().isEmpty()) {
+        if (step.fingerprint().known().isEmpty()) {
             return;
         }
         boolean graceOver = isGraceOver(step);
         var inputs = DecisionInputs.of(
-                step.settings,
-                step.log.cluster(),
-                step.gossip.peers(),
-                step.fingerprint.known(),
-                step.fingerprint.problem(),
+                step.settings(),
+                step.log().cluster(),
+                step.gossip().peers(),
+                step.fingerprint().known(),
+                step.fingerprint().problem(),
                 graceOver);
-        if (inputs.isSameAs(step.fingerprint.comparedInputs())) {
+        if (inputs.isSameAs(step.fingerprint().comparedInputs())) {
             return;
         }
         Optional<String> differs = mismatch(step.state());
         boolean agreed = differs.isEmpty()
                 && (graceOver
-                        || majority(step.state(), step.log.cluster().slotFunction())
+                        || majority(step.state(), step.log().cluster().slotFunction())
                                 .isPresent());
         String problem = differs.orElse("");
-        if (!problem.equals(step.fingerprint.problem())) {
+        if (!problem.equals(step.fingerprint().problem())) {
             if (differs.isPresent()) {
                 step.logEvent(Severity.WARNING, "fingerprint-differs", "%s", problem);
             } else {
                 step.logEvent(
                         Severity.INFO, "fingerprint-agrees", "the hash fingerprint matches the other nodes again");
             }
-            step.dirty = true;
+            step.markDirty();
         }
-        step.fingerprint = step.fingerprint.compared(step.fingerprint.accepted() || agreed, problem, inputs);
+        step.setFingerprint(step.fingerprint().compared(step.fingerprint().accepted() || agreed, problem, inputs));
     }
 
     private static boolean isGraceOver(StepContext step) {
-        return step.fingerprint
+        return step.fingerprint()
                 .knownSince()
                 .filter(since -> step.now.reached(since.plus(GRACE_PERIOD)))
                 .isPresent();
@@ -267,15 +269,15 @@ public final class HashFingerprint {
 
     /** Installs the flows and the group that fingerprinting needs, and leaves all other flows unchanged. */
     static void prepare(StepContext step, SwitchSnapshot snapshot) {
-        if (isPrepared(snapshot) || !step.now.reached(step.fingerprint.tryAt())) {
+        if (isPrepared(snapshot) || !step.now.reached(step.fingerprint().tryAt())) {
             return;
         }
         SortedMap<FlowKey, Flow> flows = new TreeMap<>(snapshot.ownFlows());
         SlotFunctions.fingerprint().forEach(flow -> flows.put(flow.key(), flow));
         SortedMap<Integer, Group> groups = new TreeMap<>(snapshot.groups());
         groups.put(SlotFunctions.FINGERPRINT_GROUP, SlotFunctions.fingerprintGroup());
-        step.fingerprint = step.fingerprint.withTryAt(step.now.plus(PREPARE_RETRY));
-        step.datapath = step.datapath.withPhase(SwitchState.Phase.CHANGING);
+        step.setFingerprint(step.fingerprint().withTryAt(step.now.plus(PREPARE_RETRY)));
+        step.markSwitchChanging();
         step.emit(new NodeEffect.ChangeSwitch(
                 FlowDelta.between(snapshot.ownFlows(), flows.values()).withGroups(snapshot.groups(), groups)));
     }
@@ -289,7 +291,7 @@ public final class HashFingerprint {
     }
 
     private static MacAddress own(StepContext step, SwitchSnapshot snapshot) {
-        return Optional.ofNullable(snapshot.ports().get(step.settings.uplink().interfaceName()))
+        return Optional.ofNullable(snapshot.ports().get(step.settings().uplink().interfaceName()))
                 .map(SwitchPort::mac)
                 .orElse(PLACEHOLDER_MAC);
     }

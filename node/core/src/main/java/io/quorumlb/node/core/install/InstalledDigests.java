@@ -26,7 +26,7 @@ final class InstalledDigests {
 
     /** Returns the digests after the flows of only the given pools changed. */
     static IdMap<Digest> changed(StepContext step, SwitchSnapshot snapshot, SortedSet<Integer> pools) {
-        IdMap<Digest> digests = step.datapath.dump().installed();
+        IdMap<Digest> digests = step.datapath().dump().installed();
         for (int pool : pools) {
             digests = digests.without(pool).without(SlotSets.failOpen(pool));
         }
@@ -38,12 +38,12 @@ final class InstalledDigests {
         return with(
                 IdMap.empty(),
                 snapshot.own(),
-                definitions(step, step.log.cluster().model().pools().keySet()));
+                definitions(step, step.log().cluster().model().pools().keySet()));
     }
 
     /** Adds and removes digests, so that each slot set of these pools has one. */
     static IdMap<Digest> withCurrentSets(StepContext step, SwitchSnapshot snapshot, SortedSet<Integer> pools) {
-        IdMap<Digest> known = step.datapath.dump().installed();
+        IdMap<Digest> known = step.datapath().dump().installed();
         Set<Integer> sets = definitions(step, pools).keySet();
         SortedSet<Integer> differing = new TreeSet<>(pools);
         differing.removeIf(pool -> IntStream.of(pool, SlotSets.failOpen(pool))
@@ -64,12 +64,12 @@ final class InstalledDigests {
     private static SortedMap<Integer, PoolDefinition> definitions(StepContext step, Set<Integer> pools) {
         SortedMap<Integer, PoolDefinition> definitions = new TreeMap<>();
         for (int id : pools) {
-            Pool pool = step.log.cluster().model().pools().get(id);
+            Pool pool = step.log().cluster().model().pools().get(id);
             if (pool == null) {
                 continue;
             }
             definitions.put(pool.id(), definition(step, pool));
-            Optional.ofNullable(step.datapath.serving().get(pool.id()))
+            Optional.ofNullable(step.datapath().serving().get(pool.id()))
                     .flatMap(ServedPool::failOpen)
                     .ifPresent(table -> definitions.put(SlotSets.failOpen(pool.id()), table.definition()));
         }
@@ -78,7 +78,7 @@ final class InstalledDigests {
 
     /** Returns the definition used to interpret the pool's flows: the served table's, otherwise the committed one. */
     private static PoolDefinition definition(StepContext step, Pool pool) {
-        return Optional.ofNullable(step.datapath.serving().get(pool.id()))
+        return Optional.ofNullable(step.datapath().serving().get(pool.id()))
                 .map(served -> served.table().definition())
                 .or(() -> committed(step, pool))
                 .orElseGet(() -> new PoolDefinition(pool.algorithm(), pool.id(), pool.slots(), List.of()));
@@ -86,7 +86,7 @@ final class InstalledDigests {
 
     private static Optional<PoolDefinition> committed(StepContext step, Pool pool) {
         try {
-            return step.log.cluster().generation(pool.id()).map(PoolGeneration::definition);
+            return step.log().cluster().generation(pool.id()).map(PoolGeneration::definition);
         } catch (RuntimeException _) {
             // Building the pool's table fails in the same way, and reports it.
             return Optional.empty();

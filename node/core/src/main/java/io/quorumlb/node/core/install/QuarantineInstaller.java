@@ -35,7 +35,7 @@ final class QuarantineInstaller {
      */
     static void install(
             StepContext step, SwitchSnapshot snapshot, SwitchIntent intent, Consumer<SwitchIntent> install) {
-        Quarantine before = step.datapath.quarantine();
+        Quarantine before = step.datapath().quarantine();
         List<Defect> excluded = stillApplies(before, intent) ? before.excluded() : List.of();
         StepContext.Checkpoint checkpoint = step.checkpoint();
         try {
@@ -48,7 +48,7 @@ final class QuarantineInstaller {
             }
             install.accept(exclude(step, snapshot, intent, excluded));
         }
-        logChanges(step, before, step.datapath.quarantine());
+        logChanges(step, before, step.datapath().quarantine());
     }
 
     /** Returns true if only unaffected pools have changed since the search, so that it would have the same result. */
@@ -67,7 +67,7 @@ final class QuarantineInstaller {
     /** Records the quarantine, and returns the intent without the excluded objects. */
     private static SwitchIntent exclude(
             StepContext step, SwitchSnapshot snapshot, SwitchIntent intent, List<Defect> excluded) {
-        Quarantine before = step.datapath.quarantine();
+        Quarantine before = step.datapath().quarantine();
         Quarantine next = before.with()
                 .excluded(excluded)
                 .examined(Optional.of(intent).filter(_ -> !excluded.isEmpty()))
@@ -82,15 +82,15 @@ final class QuarantineInstaller {
                                 .filter(pool -> !next.excludes(Scope.POOL, pool.id()))
                                 .toList());
         var retained = new RetainedFlows(
-                uninstalledPools(step.log.cluster(), rest),
+                uninstalledPools(step.log().cluster(), rest),
                 intent.listeners().stream()
                         .filter(listener -> next.excludes(Scope.LISTENER, listener.id()))
                         .toList());
         if (!retained.covers(before.retained())) {
             // Flows that are no longer retained must go, even if the intent is the same.
-            step.datapath = step.datapath.invalidated();
+            step.setDatapath(step.datapath().invalidated());
         }
-        step.datapath = step.datapath.withQuarantine(withImpact(next.withRetained(retained), snapshot, intent));
+        step.setDatapath(step.datapath().withQuarantine(withImpact(next.withRetained(retained), snapshot, intent)));
         return rest;
     }
 
@@ -139,7 +139,7 @@ final class QuarantineInstaller {
                         "internal error no longer occurs scope=%s id=%d",
                         defect.scope().name().toLowerCase(Locale.ROOT),
                         defect.id()));
-        step.dirty |= !before.excluded().equals(after.excluded())
-                || !before.unserved().equals(after.unserved());
+        step.markDirtyIf(!before.excluded().equals(after.excluded())
+                || !before.unserved().equals(after.unserved()));
     }
 }

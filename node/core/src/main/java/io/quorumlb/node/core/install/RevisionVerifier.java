@@ -30,13 +30,13 @@ public final class RevisionVerifier {
 
     /** Returns the origin of an intent that was just computed. */
     static Source source(StepContext step, SwitchIntent intent) {
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         SortedMap<Integer, String> omitted = new TreeMap<>();
-        step.datapath
+        step.datapath()
                 .parts()
                 .outdatedPools()
                 .forEach(pool -> omitted.put(pool, "the pool's current generation cannot be installed"));
-        Quarantine quarantine = step.datapath.quarantine();
+        Quarantine quarantine = step.datapath().quarantine();
         for (Defect defect : quarantine.defects()) {
             if (defect.scope() == Defect.Scope.POOL) {
                 omitted.put(defect.id(), Defects.describe(cluster.model(), defect));
@@ -52,27 +52,27 @@ public final class RevisionVerifier {
 
     /** Records the desired state with which the switch is compared from now on. */
     static void onDesired(StepContext step, Source source) {
-        step.datapath = step.datapath.withRevisions(step.datapath.revisions().withDesired(Optional.of(source)));
+        step.setRevisions(step.datapath().revisions().withDesired(Optional.of(source)));
     }
 
     public static void tick(StepContext step) {
-        RevisionState before = step.datapath.revisions();
-        var inputs =
-                DecisionInputs.of(before.desired(), step.datapath.comparison(), step.network.view(), step.settings);
+        RevisionState before = step.datapath().revisions();
+        var inputs = DecisionInputs.of(
+                before.desired(), step.datapath().comparison(), step.network().view(), step.settings());
         if (inputs.isSameAs(before.inputs())) {
             return;
         }
         Optional<Source> matched = before.desired()
-                .flatMap(desired -> step.datapath
+                .flatMap(desired -> step.datapath()
                         .comparison()
                         .poolsDifferingFrom(desired.intent())
                         .map(pools -> omitting(desired, pools)))
                 .or(before::matched);
         VerifiedRevision verified =
                 matched.map(source -> verified(step, source, before.verified())).orElse(VerifiedRevision.NONE);
-        step.datapath = step.datapath.withRevisions(
+        step.setRevisions(
                 before.with().matched(matched).verified(verified).inputs(inputs).build());
-        step.dirty |= !verified.equals(before.verified());
+        step.markDirtyIf(!verified.equals(before.verified()));
     }
 
     /** Omits the pools that wait for a later batch, and those whose listeners fall back to one of them. */
@@ -91,7 +91,8 @@ public final class RevisionVerifier {
         SortedMap<Integer, Lag> lagging = new TreeMap<>();
         matched.omitted().forEach((pool, reason) -> lagging.put(pool, new Lag(before.of(pool), reason)));
         // The missing filter may have been there before, so no earlier revision holds either.
-        AddressRedirects.unreachablePools(step.settings, matched.model(), step.network.view())
+        AddressRedirects.unreachablePools(
+                        step.settings(), matched.model(), step.network().view())
                 .forEach((pool, reason) -> lagging.put(pool, new Lag(0, reason)));
         return new VerifiedRevision(matched.revision(), lagging);
     }

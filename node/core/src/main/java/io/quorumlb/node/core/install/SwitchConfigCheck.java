@@ -22,25 +22,25 @@ public final class SwitchConfigCheck {
     private SwitchConfigCheck() {}
 
     public static void onDatabaseRead(StepContext step, SwitchDatabase database) {
-        SwitchSetup before = step.datapath.setup();
-        List<SwitchProblem> problems = problems(step.settings, database);
-        step.datapath = step.datapath.withSetup(new SwitchSetup(Optional.of(database), "", problems));
+        SwitchSetup before = step.datapath().setup();
+        List<SwitchProblem> problems = problems(step.settings(), database);
+        step.setSwitchSetup(new SwitchSetup(Optional.of(database), "", problems));
         checkVersion(step, before.database(), database);
         for (SwitchProblem problem : problems) {
             if (!before.problems().contains(problem)) {
                 step.logEvent(Severity.WARNING, problem.event(), "%s", problem.message());
-                step.dirty = true;
+                step.markDirty();
             }
         }
         for (SwitchProblem problem : before.problems()) {
             if (problems.stream().noneMatch(still -> still.event().equals(problem.event()))) {
                 step.logEvent(Severity.INFO, problem.event(), "resolved: %s", problem.message());
-                step.dirty = true;
+                step.markDirty();
             }
         }
         if (!before.failure().isEmpty()) {
             step.logEvent(Severity.INFO, "database-read", "OVSDB is reachable again");
-            step.dirty = true;
+            step.markDirty();
         }
     }
 
@@ -56,7 +56,7 @@ public final class SwitchConfigCheck {
                 old.isEmpty() ? "unknown" : old,
                 database.version(),
                 SwitchSetup.datapath(database));
-        step.dirty = true;
+        step.markDirty();
         if (!old.isEmpty()) {
             // A different Open vSwitch process holds the flows now, so all knowledge of the old one is invalid.
             FlowReconciler.invalidate(step);
@@ -64,11 +64,11 @@ public final class SwitchConfigCheck {
     }
 
     public static void onDatabaseFailed(StepContext step, String reason) {
-        SwitchSetup before = step.datapath.setup();
+        SwitchSetup before = step.datapath().setup();
         if (!before.failure().equals(reason)) {
             step.logEvent(Severity.WARNING, "database-failed", "cannot read OVSDB reason=\"%s\"", reason);
-            step.datapath = step.datapath.withSetup(new SwitchSetup(before.database(), reason, before.problems()));
-            step.dirty = true;
+            step.setSwitchSetup(new SwitchSetup(before.database(), reason, before.problems()));
+            step.markDirty();
         }
     }
 

@@ -12,21 +12,21 @@ final class SwitchOutages {
 
     static void onLost(StepContext step) {
         // A switch that was never read has no outage: the node has just started.
-        if (step.datapath.snapshot().isPresent()) {
-            step.datapath = step.datapath.withOutage(step.datapath.outage().lost(step.now));
+        if (step.datapath().snapshot().isPresent()) {
+            step.setSwitchOutage(step.datapath().outage().lost(step.now));
         }
     }
 
     static void onRead(StepContext step, SwitchSnapshot snapshot) {
-        SwitchOutage outage = step.datapath.outage();
+        SwitchOutage outage = step.datapath().outage();
         if (outage.downSince().isPresent() && !outage.empty() && isNew(snapshot)) {
-            step.datapath = step.datapath.withOutage(outage.foundEmpty());
+            step.setSwitchOutage(outage.foundEmpty());
             step.logEvent(
                     Severity.WARNING,
                     "switch-restarted",
                     "Open vSwitch restarted and lost its flows; reinstalling them gone_ms=%d",
                     step.now.since(outage.downSince().get()).toMillis());
-            step.dirty = true;
+            step.markDirty();
         }
     }
 
@@ -41,9 +41,9 @@ final class SwitchOutages {
 
     /** Ends the outage once the switch is verified to hold the desired flows. */
     static void onVerified(StepContext step) {
-        SwitchOutage outage = step.datapath.outage();
+        SwitchOutage outage = step.datapath().outage();
         outage.downSince().ifPresent(since -> {
-            step.datapath = step.datapath.withOutage(outage.ended(step.now));
+            step.setSwitchOutage(outage.ended(step.now));
             step.logEvent(
                     Severity.INFO,
                     "switch-back",
@@ -51,7 +51,7 @@ final class SwitchOutages {
                             ? "switch is forwarding again and its flows are verified down_ms=%d"
                             : "switch is reachable again and kept its flows, verified gone_ms=%d",
                     step.now.since(since).toMillis());
-            step.dirty = true;
+            step.markDirty();
         });
     }
 }

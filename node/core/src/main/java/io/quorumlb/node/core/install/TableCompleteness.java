@@ -27,7 +27,7 @@ public final class TableCompleteness {
 
     public static void tick(StepContext step) {
         TableGaps.detect(step);
-        if (step.datapath.table().assessed()) {
+        if (step.datapath().table().assessed()) {
             updateTracked(step);
             DeadReceivers.tick(step);
             TableTransfers.tick(step);
@@ -36,17 +36,18 @@ public final class TableCompleteness {
     }
 
     private static void updateTracked(StepContext step) {
-        TableState table = step.datapath.table();
-        var inputs = DecisionInputs.of(step.log.cluster());
+        TableState table = step.datapath().table();
+        var inputs = DecisionInputs.of(step.log().cluster());
         if (table.gap().isPresent() && !inputs.isSameAs(table.trackedInputs())) {
-            step.datapath = step.datapath.withTable(
-                    table.withTracked(TrackedTraffic.exists(step.log.cluster())).withTrackedInputs(inputs));
+            step.setConnectionTable(
+                    table.withTracked(TrackedTraffic.exists(step.log().cluster()))
+                            .withTrackedInputs(inputs));
         }
     }
 
     private static TableStatus status(StepContext step) {
-        TableState table = step.datapath.table();
-        if (step.log.cluster().connectionTag().isEmpty()) {
+        TableState table = step.datapath().table();
+        if (step.log().cluster().connectionTag().isEmpty()) {
             return TableStatus.UNKNOWN;
         }
         if (table.gap().isEmpty() || !table.tracked()) {
@@ -59,7 +60,7 @@ public final class TableCompleteness {
         if (new TablePeers(step).canTakeTraffic()) {
             return TableStatus.FILLING;
         }
-        if (!gap.ongoing() && step.datapath.verified().isPresent()) {
+        if (!gap.ongoing() && step.datapath().verified().isPresent()) {
             // The node attracts traffic now. It must not leave again when a peer finishes its own transfer first.
             TableGaps.update(step, gap.withKind(Kind.TOLERATED));
         }
@@ -67,19 +68,19 @@ public final class TableCompleteness {
     }
 
     private static void publish(StepContext step, TableStatus status) {
-        TableState table = step.datapath.table();
+        TableState table = step.datapath().table();
         String reason =
                 table.gap().filter(_ -> status.hasGap()).map(TableGap::reason).orElse("");
         var report = new TableReport(status, reason, receivers(step));
         if (report.equals(table.report())) {
             return;
         }
-        step.datapath = step.datapath.withTable(table.withReport(report));
-        step.dirty = true;
+        step.setConnectionTable(table.withReport(report));
+        step.markDirty();
         TableStatus before = table.report().status();
         if (status != before && status.hasGap()) {
             step.logEvent(
-                    status == TableStatus.INCOMPLETE && hasServed(step.log.cluster())
+                    status == TableStatus.INCOMPLETE && hasServed(step.log().cluster())
                             ? Severity.WARNING
                             : Severity.INFO,
                     "connection-table-incomplete",
@@ -99,12 +100,12 @@ public final class TableCompleteness {
 
     /** While a change is installed, the last verified receivers stay. */
     private static SortedSet<MacAddress> receivers(StepContext step) {
-        return step.datapath
+        return step.datapath()
                 .verified()
                 .flatMap(SwitchIntent::replication)
                 .<SortedSet<MacAddress>>map(replication -> replication.receivers().stream()
                         .map(Replication.Peer::remote)
                         .collect(Collectors.toCollection(TreeSet::new)))
-                .orElse(step.datapath.table().report().receivers());
+                .orElse(step.datapath().table().report().receivers());
     }
 }

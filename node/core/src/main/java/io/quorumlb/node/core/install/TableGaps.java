@@ -4,7 +4,6 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.forwarding.ReplicationPaths;
-import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.install.state.TableGap;
 import io.quorumlb.node.core.install.state.TableGap.Kind;
 import io.quorumlb.node.core.install.state.TableState;
@@ -39,45 +38,49 @@ final class TableGaps {
 
     static void detect(StepContext step) {
         checkFlows(step);
-        TableState table = step.datapath.table();
-        long losses = step.datapath.outage().losses();
+        TableState table = step.datapath().table();
+        long losses = step.datapath().outage().losses();
         if (losses != table.switchLosses()) {
-            step.datapath = step.datapath.withTable(table.withSwitchLosses(losses));
+            step.setConnectionTable(table.withSwitchLosses(losses));
             open(step, Kind.CERTAIN, "its switch stopped or restarted");
         }
         if (!table.assessed()) {
-            step.datapath.snapshot().filter(_ -> step.log.caughtUp()).ifPresent(snapshot -> assess(step, snapshot));
+            step.datapath().snapshot().filter(_ -> step.log().caughtUp()).ifPresent(snapshot -> assess(step, snapshot));
         }
-        if (step.datapath.table().assessed()) {
+        if (step.datapath().table().assessed()) {
             checkConfirmations(step);
             checkSkippedPools(step);
             boolean offline = isOffline(step);
             if (offline) {
-                step.datapath = step.datapath.withTable(step.datapath.table().withOfflineAt(Optional.of(step.now)));
+                step.setConnectionTable(step.datapath().table().withOfflineAt(Optional.of(step.now)));
             }
             follow(step, ongoingCause(step, offline));
         }
     }
 
     private static void checkConfirmations(StepContext step) {
-        TableState table = step.datapath.table();
-        long revision = step.log.cluster().handovers().unconfirmed().getOrDefault(step.settings.self(), 0L);
+        TableState table = step.datapath().table();
+        long revision = step.log()
+                .cluster()
+                .handovers()
+                .unconfirmed()
+                .getOrDefault(step.settings().self(), 0L);
         if (revision > table.unconfirmedRevision()) {
-            step.datapath = step.datapath.withTable(table.withUnconfirmedRevision(revision));
+            step.setConnectionTable(table.withUnconfirmedRevision(revision));
             open(step, Kind.POSSIBLE, "traffic moved without its confirmation");
         }
     }
 
     /** The switch derives reply entries as it writes an entry, and only for the pools whose flows it has. */
     private static void checkSkippedPools(StepContext step) {
-        if (step.datapath.table().skippedPools().isEmpty()) {
+        if (step.datapath().table().skippedPools().isEmpty()) {
             return;
         }
-        SortedSet<Integer> skipped = new TreeSet<>(step.datapath.table().skippedPools());
+        SortedSet<Integer> skipped = new TreeSet<>(step.datapath().table().skippedPools());
         int before = skipped.size();
-        step.datapath.verified().ifPresent(intent -> intent.pools().forEach(pool -> skipped.remove(pool.id())));
+        step.datapath().verified().ifPresent(intent -> intent.pools().forEach(pool -> skipped.remove(pool.id())));
         if (skipped.size() < before) {
-            step.datapath = step.datapath.withTable(step.datapath.table().withSkippedPools(skipped));
+            step.setConnectionTable(step.datapath().table().withSkippedPools(skipped));
             open(step, Kind.TOLERATED, "a pool got its flows after the transfer");
         }
     }
@@ -91,11 +94,11 @@ final class TableGaps {
      * log. It cannot finish its transfer, and its traffic cannot fail over.
      */
     static void stopDropping(StepContext step, SwitchSnapshot snapshot) {
-        TableState table = step.datapath.table();
+        TableState table = step.datapath().table();
         if (!table.nextDropCheck().map(step.now::reached).orElse(true)) {
             return;
         }
-        step.datapath = step.datapath.withTable(table.withNextDropCheck(Optional.of(step.now.plus(DROP_CHECK_PERIOD))));
+        step.setConnectionTable(table.withNextDropCheck(Optional.of(step.now.plus(DROP_CHECK_PERIOD))));
         if (ReadBack.isFilling(snapshot)) {
             String reason = "it had no leader to finish its transfer";
             update(step, open(step, Kind.CERTAIN, reason).withKind(Kind.TOLERATED));
@@ -103,21 +106,21 @@ final class TableGaps {
                     Severity.WARNING,
                     "connection-table-abandoned",
                     "no leader; forwarding without the rest of the connection table");
-            step.datapath = step.datapath.withPhase(SwitchState.Phase.CHANGING);
+            step.markSwitchChanging();
             step.emit(new NodeEffect.ChangeSwitch(
                     FlowDelta.between(snapshot.ownFlows(), ReadBack.withoutFilling(snapshot))));
         }
     }
 
     private static void checkFlows(StepContext step) {
-        TableState table = step.datapath.table();
-        var inputs = DecisionInputs.of(step.datapath.snapshot());
+        TableState table = step.datapath().table();
+        var inputs = DecisionInputs.of(step.datapath().snapshot());
         if (inputs.isSameAs(table.receivingInputs())) {
             return;
         }
         boolean receiving =
-                step.datapath.snapshot().filter(ReadBack::receivesCopies).isPresent();
-        step.datapath = step.datapath.withTable(table.withReceiving(receiving).withReceivingInputs(inputs));
+                step.datapath().snapshot().filter(ReadBack::receivesCopies).isPresent();
+        step.setConnectionTable(table.withReceiving(receiving).withReceivingInputs(inputs));
         if (table.receiving() && !receiving) {
             open(step, Kind.CERTAIN, "its switch lost its flows");
         }
@@ -125,29 +128,31 @@ final class TableGaps {
 
     /** A switch that forwarded while its controller was down has missed nothing, and must see no flow change. */
     private static void assess(StepContext step, SwitchSnapshot snapshot) {
-        step.datapath = step.datapath.withTable(step.datapath.table().withAssessed(true));
-        ClusterState cluster = step.log.cluster();
+        step.setConnectionTable(step.datapath().table().withAssessed(true));
+        ClusterState cluster = step.log().cluster();
         if (cluster.connectionTag().isEmpty()) {
             return;
         }
         DeadReceivers.adopt(step, snapshot);
         if (ReadBack.isFilling(snapshot)) {
             open(step, Kind.CERTAIN, "its previous controller did not finish the transfer");
-        } else if (!step.datapath.table().receiving() && !ReadBack.hasPools(snapshot)) {
+        } else if (!step.datapath().table().receiving() && !ReadBack.hasPools(snapshot)) {
             open(step, Kind.CERTAIN, "its switch started empty");
-        } else if (!step.datapath.table().receiving()) {
+        } else if (!step.datapath().table().receiving()) {
             // During an upgrade the other tables have only just begun too.
             open(step, Kind.TOLERATED, "its switch had flows without a connection table");
         } else if (isJoining(step)) {
             // The switch of a removed node keeps its flows, but gets no copies.
             open(step, Kind.CERTAIN, "it is joining the cluster");
-        } else if (isFailedOver(step, step.settings.self()) && cluster.inService(step.settings.self())) {
+        } else if (isFailedOver(step, step.settings().self())
+                && cluster.inService(step.settings().self())) {
             open(step, Kind.CERTAIN, "it counted as failed when its controller started");
         }
     }
 
     private static boolean isJoining(StepContext step) {
-        ClusterNode self = step.log.cluster().nodes().members().get(step.settings.self());
+        ClusterNode self =
+                step.log().cluster().nodes().members().get(step.settings().self());
         return self != null && self.isJoining();
     }
 
@@ -156,14 +161,16 @@ final class TableGaps {
      * clients may reach it again before it hears its peers.
      */
     private static boolean isOffline(StepContext step) {
-        List<BgpSession> sessions = step.announcement.report().sessions();
-        Collection<Attachment> links = step.settings.segments().values();
+        List<BgpSession> sessions = step.announcement().report().sessions();
+        Collection<Attachment> links = step.settings().segments().values();
         return (!sessions.isEmpty()
                         && sessions.stream().noneMatch(BgpSession::established)
-                        && step.log.cluster().vipOwners().values().stream()
-                                .noneMatch(owner -> owner.node().equals(step.settings.self())))
+                        && step.log().cluster().vipOwners().values().stream()
+                                .noneMatch(owner ->
+                                        owner.node().equals(step.settings().self())))
                 || (!links.isEmpty()
-                        && links.stream().allMatch(link -> step.datapath.setup().isLinkDown(link.port())));
+                        && links.stream()
+                                .allMatch(link -> step.datapath().setup().isLinkDown(link.port())));
     }
 
     private static Optional<Cause> ongoingCause(StepContext step, boolean offline) {
@@ -175,7 +182,7 @@ final class TableGaps {
         if (cutOff && offline) {
             return Optional.of(new Cause(Kind.CERTAIN, "it lost contact with the routers and the other nodes"));
         }
-        if (!step.log.cluster().inService(step.settings.self())) {
+        if (!step.log().cluster().inService(step.settings().self())) {
             return Optional.of(new Cause(Kind.POSSIBLE, "it left service"));
         }
         return cutOff
@@ -184,7 +191,7 @@ final class TableGaps {
     }
 
     private static void follow(StepContext step, Optional<Cause> cause) {
-        Optional<TableGap> gap = step.datapath.table().gap();
+        Optional<TableGap> gap = step.datapath().table().gap();
         if (cause.isPresent()) {
             Kind kind = cause.get().kind();
             if (gap.filter(known -> known.ongoing() && known.kind().compareTo(kind) >= 0)
@@ -205,24 +212,24 @@ final class TableGaps {
         var peers = new TablePeers(step);
         return peers.areAheadOfStalledLog()
                 ? peers.serveOwnGateways()
-                : step.log.caughtUp() && isFailedOver(step, step.settings.self());
+                : step.log().caughtUp() && isFailedOver(step, step.settings().self());
     }
 
     /** Returns true if the leader has failed the node's gateways over, or would have if it had any. */
     static boolean isFailedOver(StepContext step, NodeId node) {
-        return step.log.cluster().handovers().failedNodes().contains(node)
-                || step.log.cluster().movedGateways().keySet().stream()
+        return step.log().cluster().handovers().failedNodes().contains(node)
+                || step.log().cluster().movedGateways().keySet().stream()
                         .anyMatch(gateway -> gateway.home().equals(node));
     }
 
     /** Starts the repair again, because the transfers so far may have missed connections. Returns the new gap. */
     private static TableGap open(StepContext step, Kind kind, String reason) {
-        TableState table = step.datapath.table();
+        TableState table = step.datapath().table();
         TableGap gap = table.gap()
                 .filter(known -> known.kind().compareTo(kind) > 0)
                 .map(known -> TableGap.of(known.kind(), known.reason(), step.now))
                 .orElseGet(() -> TableGap.of(kind, reason, step.now));
-        step.datapath = step.datapath.withTable(table.with()
+        step.setConnectionTable(table.with()
                 .gap(Optional.of(gap))
                 .revision(table.revision() + 1)
                 .build());
@@ -230,6 +237,6 @@ final class TableGaps {
     }
 
     static void update(StepContext step, TableGap gap) {
-        step.datapath = step.datapath.withTable(step.datapath.table().withGap(Optional.of(gap)));
+        step.setConnectionTable(step.datapath().table().withGap(Optional.of(gap)));
     }
 }

@@ -28,7 +28,7 @@ final class TablePeers {
 
     TablePeers(StepContext step) {
         this.step = step;
-        step.gossip.peers().forEach((node, record) -> {
+        step.gossip().peers().forEach((node, record) -> {
             if (isReachable(record)) {
                 record.report().ifPresent(report -> reports.put(node, report));
             }
@@ -43,9 +43,9 @@ final class TablePeers {
 
     /** Returns true while a silent peer may just not have been heard since this node started, resumed or was offline. */
     boolean mayBeMore() {
-        return reports.size() + 1 < step.settings.nodes().size()
-                && (isRecent(step.gateways.observingSince())
-                        || step.datapath
+        return reports.size() + 1 < step.settings().nodes().size()
+                && (isRecent(step.gateways().observingSince())
+                        || step.datapath()
                                 .table()
                                 .offlineAt()
                                 .filter(this::isRecent)
@@ -58,10 +58,10 @@ final class TablePeers {
 
     /** Returns true if a majority of the voters, which may go on without this node, is silent. */
     boolean isCutOff() {
-        long present = step.settings.voters().stream()
-                .filter(node -> node.equals(step.settings.self()) || reports.containsKey(node))
+        long present = step.settings().voters().stream()
+                .filter(node -> node.equals(step.settings().self()) || reports.containsKey(node))
                 .count();
-        return present < step.settings.majority() && !isRecent(step.gateways.observingSince());
+        return present < step.settings().majority() && !isRecent(step.gateways().observingSince());
     }
 
     /**
@@ -69,9 +69,9 @@ final class TablePeers {
      * yet counts only after a read barrier, which proves that other nodes run.
      */
     boolean canTakeTraffic() {
-        return (mayBeMore() && step.log.caughtUp())
+        return (mayBeMore() && step.log().caughtUp())
                 || reports.entrySet().stream()
-                        .anyMatch(peer -> step.log.cluster().nodes().isForwarding(peer.getKey())
+                        .anyMatch(peer -> step.log().cluster().nodes().isForwarding(peer.getKey())
                                 && peer.getValue().announced()
                                 && (status(peer.getValue()) == TableStatus.COMPLETE
                                         || status(peer.getValue()) == TableStatus.UNCONFIRMED));
@@ -87,7 +87,7 @@ final class TablePeers {
             return false;
         }
         return reports.values().stream()
-                .allMatch(report -> report.appliedIndex() <= step.log.appliedIndex()
+                .allMatch(report -> report.appliedIndex() <= step.log().appliedIndex()
                         && (status(report) == TableStatus.UNKNOWN
                                 || !report.datapath().connected()
                                 || sendsCopiesHere(report)));
@@ -95,22 +95,22 @@ final class TablePeers {
 
     /** Returns true if this node has no leader, while a peer has one and has applied more. */
     boolean areAheadOfStalledLog() {
-        return step.log.leadership() instanceof Leadership.Searching
+        return step.log().leadership() instanceof Leadership.Searching
                 && reports.values().stream()
                         .anyMatch(report -> !(report.leadership() instanceof Leadership.Searching)
-                                && report.appliedIndex() > step.log.appliedIndex());
+                                && report.appliedIndex() > step.log().appliedIndex());
     }
 
     /** Returns true if a peer serves one of this node's gateway addresses. */
     boolean serveOwnGateways() {
-        return step.log.cluster().model().segments().values().stream()
-                .flatMap(segment -> segment.gateways(step.settings.self()).stream())
+        return step.log().cluster().model().segments().values().stream()
+                .flatMap(segment -> segment.gateways(step.settings().self()).stream())
                 .anyMatch(gateway -> reports.values().stream()
                         .anyMatch(report -> report.gateways().servedGateways().contains(gateway)));
     }
 
     private boolean sendsCopiesHere(NodeReport report) {
-        return step.network.view().stream()
+        return step.network().view().stream()
                 .flatMap(view -> view.interfaces().values().stream())
                 .map(InterfaceAddress::mac)
                 .anyMatch(report.datapath().table().receivers()::contains);

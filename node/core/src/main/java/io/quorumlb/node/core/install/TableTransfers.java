@@ -64,7 +64,7 @@ public final class TableTransfers {
     private static Optional<TableGap> pending(StepContext step, long number) {
         // An earlier event of this step may have opened another gap.
         TableGaps.detect(step);
-        TableState table = step.datapath.table();
+        TableState table = step.datapath().table();
         return table.gap()
                 .filter(gap -> table.revision() == number && gap.source().isPresent());
     }
@@ -95,17 +95,17 @@ public final class TableTransfers {
     }
 
     static void tick(StepContext step) {
-        step.datapath
+        step.datapath()
                 .table()
                 .gap()
                 .filter(gap -> step.now.reached(gap.nextAt()))
                 .ifPresent(gap -> {
                     if (gap.source().isPresent()) {
                         fail(step, gap, "no result after %d minutes".formatted(TIMEOUT.toMinutes()));
-                    } else if (step.log.caughtUp()) {
+                    } else if (step.log().caughtUp()) {
                         // Copies arrive only once the flows are installed. The transfer must cover everything before
                         // that.
-                        step.datapath.verified().ifPresent(verified -> proceed(step, gap, verified));
+                        step.datapath().verified().ifPresent(verified -> proceed(step, gap, verified));
                     }
                 });
     }
@@ -118,16 +118,16 @@ public final class TableTransfers {
             return;
         }
         // The switch derives reply entries only for the pools whose flows it has.
-        SortedSet<Integer> skipped = new TreeSet<>(step.datapath.built().keySet());
+        SortedSet<Integer> skipped = new TreeSet<>(step.datapath().built().keySet());
         verified.pools().forEach(pool -> skipped.remove(pool.id()));
         if (!(skipped.isEmpty() && peers.areInStep())
                 && step.now.since(gap.since()).compareTo(IN_STEP_WAIT_MAX) < 0) {
             return;
         }
-        boolean tracked = step.datapath.table().tracked();
+        boolean tracked = step.datapath().table().tracked();
         Optional<NodeId> source = tracked ? nextSource(step, gap, peers) : Optional.empty();
         if (source.isPresent()) {
-            step.datapath = step.datapath.withTable(step.datapath.table().withSkippedPools(skipped));
+            step.setConnectionTable(step.datapath().table().withSkippedPools(skipped));
             verified.replication().ifPresent(replication -> start(step, gap, replication, source.get(), peers));
         } else if (!gap.ongoing() && !peers.mayBeMore()) {
             close(step);
@@ -149,16 +149,16 @@ public final class TableTransfers {
         Collections.rotate(
                 candidates,
                 EvenChoice.pick(
-                        step.settings.self().value(), step.datapath.table().revision(), candidates.size()));
+                        step.settings().self().value(), step.datapath().table().revision(), candidates.size()));
         return candidates.stream()
                 .min(Comparator.comparingInt((NodeId peer) -> gap.failures().getOrDefault(peer, 0))
                         .thenComparing(peer -> !peers.isComplete(peer)));
     }
 
     private static void start(StepContext step, TableGap gap, Replication replication, NodeId peer, TablePeers peers) {
-        TableState table = step.datapath.table();
+        TableState table = step.datapath().table();
         long number = table.revision() + 1;
-        step.datapath = step.datapath.withTable(table.withRevision(number));
+        step.setConnectionTable(table.withRevision(number));
         TableGaps.update(
                 step,
                 gap.with()
@@ -169,6 +169,6 @@ public final class TableTransfers {
     }
 
     private static void close(StepContext step) {
-        step.datapath = step.datapath.withTable(step.datapath.table().withGap(Optional.empty()));
+        step.setConnectionTable(step.datapath().table().withGap(Optional.empty()));
     }
 }

@@ -39,11 +39,13 @@ public final class TrafficCounters {
     private TrafficCounters() {}
 
     public static void onSwitchRead(StepContext step, SwitchSnapshot snapshot) {
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         // No counter may be dropped before the node has caught up with the configuration.
-        boolean known = step.log.caughtUp();
-        step.counters = step.counters.read(
-                step.counters.counters().read(snapshot, counted -> !known || exists(cluster, counted)), step.now);
+        boolean known = step.log().caughtUp();
+        step.setCounters(step.counters()
+                .read(
+                        step.counters().counters().read(snapshot, counted -> !known || exists(cluster, counted)),
+                        step.now));
     }
 
     private static boolean exists(ClusterState cluster, FlowCounterKey counted) {

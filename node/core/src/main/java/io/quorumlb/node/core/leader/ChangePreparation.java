@@ -42,7 +42,7 @@ final class ChangePreparation {
 
     /** Returns true if a planned generation may be proposed now. Otherwise advances its preparation. */
     static boolean advance(StepContext step, Pool pool, Command.CommitGeneration planned) {
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         // A generation that refills a pool takes no slot from a member, but may move listeners.
         if ((planned.handoverFrom() == 0 && !cluster.empty(pool.id())) || !cluster.usesConnectionTable(pool.id())) {
             return true;
@@ -50,7 +50,7 @@ final class ChangePreparation {
         var track = new Command.TrackSlots(planned);
         boolean tracked = StateMachine.apply(cluster, track).state().handovers().revision()
                 == cluster.handovers().revision();
-        PoolHistory history = step.planning.pool(pool.id());
+        PoolHistory history = step.planning().pool(pool.id());
         Optional<Preparation> begun = history.preparation()
                 .filter(known -> known.generation() == planned.number()
                         && !step.now.reached(known.since().plus(AGE_MAX)));
@@ -62,7 +62,8 @@ final class ChangePreparation {
         if (!tracked && !overdue) {
             ProposalKey key = ProposalTopic.SLOT_TRACKING.key(pool.id());
             if (begun.isEmpty()) {
-                step.planning = step.planning.withPool(pool.id(), history.withPreparation(Optional.of(preparation)));
+                step.setPlanning(
+                        step.planning().withPool(pool.id(), history.withPreparation(Optional.of(preparation))));
                 // A proposal for an earlier change must not delay this one.
                 Proposals.release(step, key);
             }
@@ -111,7 +112,7 @@ final class ChangePreparation {
     /** Returns the forwarding nodes that do not report the pools' handovers as installed. */
     private static List<NodeView> unconfirmed(StepContext step, List<Pool> pools) {
         NodeState state = step.state();
-        return step.settings.nodes().stream()
+        return step.settings().nodes().stream()
                 .filter(state.cluster().nodes()::isForwarding)
                 .map(node -> ClusterViews.view(state, node, step.now))
                 .filter(node -> !pools.stream().allMatch(pool -> hasInstalled(state.cluster(), node, pool.id())))

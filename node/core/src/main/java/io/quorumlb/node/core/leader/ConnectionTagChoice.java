@@ -13,13 +13,13 @@ public final class ConnectionTagChoice {
     private ConnectionTagChoice() {}
 
     public static void tick(StepContext step) {
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         if (cluster.connectionTag().isPresent()
                 || cluster.featureLevel() < LEVEL
                 || !Proposals.mayPropose(step, ProposalTopic.CONNECTION_TAG.key())) {
             return;
         }
-        step.settings.tagProposal().ifPresent(proposal -> {
+        step.settings().tagProposal().ifPresent(proposal -> {
             step.logEvent(
                     Severity.INFO,
                     "connection-table-proposed",

@@ -29,17 +29,17 @@ public final class FeatureLevelUpgrade {
     public static void tick(StepContext step) {
         if (!mayRise(step)
                 || !Proposals.mayPropose(step, ProposalTopic.FEATURE_LEVEL.key())
-                || !step.now.reached(step.leaderTasks.nextFeatureLevelCheck())) {
+                || !step.now.reached(step.leaderTasks().nextFeatureLevelCheck())) {
             return;
         }
         NodeState state = step.state();
-        int unreachable = isNew(step.log.cluster()) ? step.settings.featureLevel() : 0;
-        int least = step.settings.nodes().stream()
+        int unreachable = isNew(step.log().cluster()) ? step.settings().featureLevel() : 0;
+        int least = step.settings().nodes().stream()
                 .mapToInt(node -> supportedLevel(state, node, step.now).orElse(unreachable))
                 .min()
                 .orElse(0);
-        boolean rises = least > step.log.cluster().featureLevel();
-        step.leaderTasks = step.leaderTasks.withNextFeatureLevelCheck(step.now.plus(PERIOD));
+        boolean rises = least > step.log().cluster().featureLevel();
+        step.setNextFeatureLevelCheck(step.now.plus(PERIOD));
         if (rises) {
             step.logEvent(
                     Severity.INFO,
@@ -56,11 +56,11 @@ public final class FeatureLevelUpgrade {
 
     /** Returns true if the cluster has this node's feature level, and the last check for a higher one is a period old. */
     static boolean isSettled(StepContext step) {
-        return !mayRise(step) && step.now.reached(step.leaderTasks.nextFeatureLevelCheck());
+        return !mayRise(step) && step.now.reached(step.leaderTasks().nextFeatureLevelCheck());
     }
 
     private static boolean mayRise(StepContext step) {
-        return step.log.cluster().featureLevel() < step.settings.featureLevel();
+        return step.log().cluster().featureLevel() < step.settings().featureLevel();
     }
 
     /** Returns the highest level that a node supports; empty if it is unreachable. */

@@ -26,19 +26,19 @@ final class FirstVerdicts {
 
     /** Begins or continues the pool's wait and returns its end; empty if it may be planned now. */
     static Optional<MonotonicTime> awaitedUntil(StepContext step, Pool pool) {
-        PoolHistory history = step.planning.pool(pool.id());
-        if (step.log.cluster().generationNumber(pool.id()) > 0
+        PoolHistory history = step.planning().pool(pool.id());
+        if (step.log().cluster().generationNumber(pool.id()) > 0
                 || (!history.awaitedVerdicts()
-                        && UNDECIDED.of(step.planning.members()).orElse(0) < UNDECIDED_MIN)) {
+                        && UNDECIDED.of(step.planning().members()).orElse(0) < UNDECIDED_MIN)) {
             return Optional.empty();
         }
         // The last few undecided members may be spread over all pools.
-        step.planning = step.planning.withPool(pool.id(), history.withAwaitedVerdicts(true));
-        return step.log.cluster().model().presentMembersOf(pool.id()).stream()
-                .flatMap(member -> step.planning.member(member.id(), step.now).undecidedSince().stream())
+        step.setPlanning(step.planning().withPool(pool.id(), history.withAwaitedVerdicts(true)));
+        return step.log().cluster().model().presentMembersOf(pool.id()).stream()
+                .flatMap(member -> step.planning().member(member.id(), step.now).undecidedSince().stream())
                 .reduce(MonotonicTime::min)
                 // The limit does not run out while members still queue for their first probe.
-                .map(since -> step.probeSchedule.backlog().unprobed().isEmpty()
+                .map(since -> step.probeSchedule().backlog().unprobed().isEmpty()
                         ? since.plus(WAIT_MAX)
                         : step.now.plus(WAIT_MAX))
                 .filter(end -> !step.now.reached(end));

@@ -60,9 +60,9 @@ public final class GenerationProposer {
         if (rejection.cause() == Outcome.Cause.STALE) {
             Proposals.release(step, ProposalTopic.GENERATION.key(poolId));
             PlanningScope.schedule(step, List.of(poolId), step.now);
-            PoolHistory history = step.planning.pool(poolId);
-            step.planning = step.planning.withPool(
-                    poolId, history.withStaleProposals(Math.min(STALE_MAX, history.staleProposals() + 1)));
+            PoolHistory history = step.planning().pool(poolId);
+            step.setPlanning(step.planning()
+                    .withPool(poolId, history.withStaleProposals(Math.min(STALE_MAX, history.staleProposals() + 1))));
         } else {
             step.logEvent(
                     Severity.WARNING,
@@ -82,7 +82,7 @@ public final class GenerationProposer {
 
     /** Continues the planned changes whose preparation this node's switch has just confirmed. */
     public static void afterInstall(StepContext step) {
-        if (step.planning
+        if (step.planning()
                 .basis()
                 .filter(last -> !PlanningScope.preparedHere(step, last).isEmpty())
                 .isPresent()) {
@@ -97,7 +97,8 @@ public final class GenerationProposer {
                 Proposals.leads(step) && DigestAgreement.outvoted(step.state()).isEmpty();
         HealthHistory.followLog(step);
         PlanningScope.scheduleChanged(step, leads);
-        List<Integer> mismatched = leads ? BuiltTable.MISMATCHED.ids(step.datapath.built()) : List.of();
+        List<Integer> mismatched =
+                leads ? BuiltTable.MISMATCHED.ids(step.datapath().built()) : List.of();
         PlanningScope.schedule(step, mismatched, step.now);
         List<Pool> pools = PlanningScope.takeDue(step);
         Observations observations = new Observations(step.state(), step.now);
@@ -109,7 +110,8 @@ public final class GenerationProposer {
                 // Stays in place if planning fails and is rolled back.
                 PlanningScope.schedule(step, List.of(pool.id()), step.now.plus(RETRY));
                 Containment.pool(step, pool.id(), "planning", () -> {
-                    step.planning = step.planning.withDue(step.planning.due().without(pool.id()));
+                    step.setPlanning(
+                            step.planning().withDue(step.planning().due().without(pool.id())));
                     Optional<Command.CommitGeneration> correction = mismatched.contains(pool.id())
                             ? DigestAgreement.correction(step.state(), pool)
                             : Optional.empty();
@@ -128,7 +130,7 @@ public final class GenerationProposer {
                         step,
                         ProposalTopic.GENERATION,
                         Command.CommitGeneration.class,
-                        command -> step.log.cluster().generationNumber(command.poolId()) >= command.number())
+                        command -> step.log().cluster().generationNumber(command.poolId()) >= command.number())
                 .stream()
                 .map(key -> Math.toIntExact(key.id()))
                 .toList();
@@ -147,16 +149,17 @@ public final class GenerationProposer {
         }
         if (proposable(step, pool, planned) instanceof Plan.Commit commit && !isFirstAndEarly(step, commit)) {
             Command.CommitGeneration adjusted = duringStart(step, pool, commit.command());
-            if (!ChangePreparation.isUrgent(step.log.cluster(), commit)
+            if (!ChangePreparation.isUrgent(step.log().cluster(), commit)
                     && !ChangePreparation.advance(step, pool, adjusted)) {
                 return;
             }
             var command = adjusted.withEvidence(EvidenceCollector.collect(
                     observed(step, commit),
                     observations::of,
-                    step.settings.voters(),
+                    step.settings().voters(),
                     pool.monitor(),
-                    (observer, member) -> step.planning.member(member, step.now).since(observer, step.now)));
+                    (observer, member) ->
+                            step.planning().member(member, step.now).since(observer, step.now)));
             propose(
                     step,
                     pool,
@@ -169,7 +172,7 @@ public final class GenerationProposer {
     /** Returns the members whose health or reported weight the plan changes. */
     private static SortedSet<Integer> observed(StepContext step, Plan.Commit commit) {
         ReportedWeights before =
-                step.log.cluster().reportedWeights(commit.command().poolId());
+                step.log().cluster().reportedWeights(commit.command().poolId());
         ReportedWeights after = commit.command().reportedWeights();
         SortedSet<Integer> members = new TreeSet<>(after.byMember().keySet());
         members.removeIf(id -> before.of(id).equals(after.of(id)));
@@ -182,7 +185,7 @@ public final class GenerationProposer {
         if (command.handoverFrom() == 0) {
             return command;
         }
-        return PoolStart.continuedBy(step.log.cluster(), pool, command)
+        return PoolStart.continuedBy(step.log().cluster(), pool, command)
                 .filter(start -> isYoungerThan(step, start.first(), PoolStart.length(pool)))
                 .map(start -> start.adjust(command))
                 .orElse(command);
@@ -201,9 +204,9 @@ public final class GenerationProposer {
     /** Returns the plan, or only its changes of health if writes to the pool keep invalidating the whole of it. */
     private static Plan proposable(StepContext step, Pool pool, PoolHistory.Planned planned) {
         boolean starved = planned.plan() instanceof Plan.Commit
-                && step.planning.pool(pool.id()).staleProposals() >= STALE_MAX
-                && ConcurrentWrites.tolerated(step.log.cluster());
-        return starved && Planner.healthOnly(step.log.cluster(), pool, planned.view()) instanceof Plan.Commit health
+                && step.planning().pool(pool.id()).staleProposals() >= STALE_MAX
+                && ConcurrentWrites.tolerated(step.log().cluster());
+        return starved && Planner.healthOnly(step.log().cluster(), pool, planned.view()) instanceof Plan.Commit health
                 ? health
                 : planned.plan();
     }
@@ -235,7 +238,7 @@ public final class GenerationProposer {
     private static void recordHolds(
             StepContext step, Pool pool, Optional<PoolHistory.Planned> planned, List<Hold> all) {
         List<Hold> holds = all.stream().filter(hold -> !hold.isTransient()).toList();
-        PoolHistory history = step.planning.pool(pool.id());
+        PoolHistory history = step.planning().pool(pool.id());
         List<String> before = history.holds().stream().map(Hold::code).toList();
         List<String> after = holds.stream().map(Hold::code).toList();
         holds.stream()
@@ -245,11 +248,11 @@ public final class GenerationProposer {
         before.stream()
                 .filter(code -> !after.contains(code))
                 .forEach(code -> step.logEvent(Severity.INFO, "hold-ended", "pool=%s %s has ended", pool.name(), code));
-        step.dirty |= !holds.equals(history.holds());
+        step.markDirtyIf(!holds.equals(history.holds()));
         PoolHistory next = history.with().planned(planned).holds(holds).build();
         boolean massFailure = after.contains(Guard.MASS_FAILURE.code());
-        step.planning =
-                step.planning.withPool(pool.id(), massFailure ? next.withMassFailureAt(Optional.of(step.now)) : next);
+        step.setPlanning(step.planning()
+                .withPool(pool.id(), massFailure ? next.withMassFailureAt(Optional.of(step.now)) : next));
     }
 
     /** Returns the plan that this node would make for the pool as leader. */

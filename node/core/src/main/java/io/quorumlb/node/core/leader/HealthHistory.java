@@ -60,17 +60,19 @@ public final class HealthHistory {
                 .find(pool.id())
                 .map(Pool::monitor)
                 .filter(monitor -> !monitor.equals(pool.monitor()))
-                .ifPresent(monitor -> step.planning = step.planning.withPool(
-                        pool.id(),
-                        step.planning
-                                .pool(pool.id())
-                                // The next probe may still be scheduled with the old interval.
-                                .withMonitorKnownAt(Optional.of(
-                                        step.now.plus(monitor.interval()).plus(monitorTrialPeriod(pool.monitor()))))));
+                .ifPresent(monitor -> step.setPlanning(step.planning()
+                        .withPool(
+                                pool.id(),
+                                step.planning()
+                                        .pool(pool.id())
+                                        // The next probe may still be scheduled with the old interval.
+                                        .withMonitorKnownAt(Optional.of(step.now
+                                                .plus(monitor.interval())
+                                                .plus(monitorTrialPeriod(pool.monitor())))))));
         Optional<PoolGeneration> before = old.generation(pool.id());
         Optional<PoolGeneration> after = next.generation(pool.id());
         if (after.isPresent() && !before.map(PoolGeneration::number).equals(after.map(PoolGeneration::number))) {
-            PoolHistory history = step.planning.pool(pool.id());
+            PoolHistory history = step.planning().pool(pool.id());
             PoolHistory applied = before.isPresent() || after.get().number() == 1
                     ? history.withApplied(after.get().number(), step.now)
                     : history;
@@ -78,12 +80,13 @@ public final class HealthHistory {
                 applied = applied.withReweightedAt(Optional.of(step.now));
             }
             boolean another = before.filter(after.get()::continuesHandover).isEmpty();
-            step.planning = step.planning.withPool(
-                    pool.id(),
-                    another
-                            ? applied.withGeneration(
-                                    step.now, recentFailures(step, history, pool, before, after.get(), next))
-                            : applied);
+            step.setPlanning(step.planning()
+                    .withPool(
+                            pool.id(),
+                            another
+                                    ? applied.withGeneration(
+                                            step.now, recentFailures(step, history, pool, before, after.get(), next))
+                                    : applied));
         }
         Optional<GuardOverride> flapOverride = pool.override()
                 .filter(override -> override.guards().contains(Guard.FLAPPING))
@@ -99,12 +102,12 @@ public final class HealthHistory {
 
     /** Without a reset, the next plan would again suppress a member that an operator has just admitted. */
     private static void resetFlapPenalties(StepContext step, ClusterState cluster, Pool pool) {
-        IdMap<MemberHistory> members = step.planning.members();
+        IdMap<MemberHistory> members = step.planning().members();
         for (Member member : cluster.model().membersOf(pool.id())) {
             MemberHistory history = members.get(member.id());
             members = history == null ? members : members.with(member.id(), history.withoutPenalty(step.now));
         }
-        step.planning = step.planning.withMembers(members);
+        step.setPlanning(step.planning().withMembers(members));
     }
 
     private static SortedMap<Integer, RecentFailure> recentFailures(
@@ -138,11 +141,12 @@ public final class HealthHistory {
 
     /** Drops the members and pools that were deleted since the planning basis, and records a new term as leader. */
     static void followLog(StepContext step) {
-        IdMap<MemberHistory> members = step.planning.members();
-        IdMap<PoolHistory> pools = step.planning.pools();
+        IdMap<MemberHistory> members = step.planning().members();
+        IdMap<PoolHistory> pools = step.planning().pools();
 
-        Model model = step.log.cluster().model();
-        Model before = step.planning.basis().map(last -> last.cluster().model()).orElse(Model.empty());
+        Model model = step.log().cluster().model();
+        Model before =
+                step.planning().basis().map(last -> last.cluster().model()).orElse(Model.empty());
         for (int id : model.members().changedSince(before.members())) {
             Member member = model.members().get(id);
             members = member == null || member.retired() ? members.without(id) : members;
@@ -150,20 +154,20 @@ public final class HealthHistory {
         for (int id : model.pools().changedSince(before.pools())) {
             pools = model.pools().containsKey(id) ? pools : pools.without(id);
         }
-        step.planning = step.planning
+        step.setPlanning(step.planning()
                 .with()
                 .members(members)
                 .pools(pools)
                 .leaderTerm(leaderTerm(step))
-                .build();
+                .build());
     }
 
     /** Updates the scanned pools with the voters' current observations. */
     static void update(StepContext step, List<Pool> scanned, Observations observations) {
-        IdMap<MemberHistory> members = step.planning.members();
-        IdMap<PoolHistory> pools = step.planning.pools();
-        SortedSet<NodeId> voters = step.settings.voters();
-        Model model = step.log.cluster().model();
+        IdMap<MemberHistory> members = step.planning().members();
+        IdMap<PoolHistory> pools = step.planning().pools();
+        SortedSet<NodeId> voters = step.settings().voters();
+        Model model = step.log().cluster().model();
         for (Pool pool : scanned) {
             SortedSet<NodeId> observers = new TreeSet<>();
             Duration limit = Verdicts.freshFor(pool.monitor());
@@ -172,17 +176,18 @@ public final class HealthHistory {
                 fresh.forEach(seen -> observers.add(seen.observer()));
                 members = members.with(
                         member.id(),
-                        step.planning
+                        step.planning()
                                 .member(member.id(), step.now)
                                 .after(
                                         fresh,
                                         Verdicts.of(fresh, voters),
                                         Optional.of(pool.guards().flapping())
-                                                .filter(_ -> step.log.cluster().acceptsTraffic(member)),
+                                                .filter(_ ->
+                                                        step.log().cluster().acceptsTraffic(member)),
                                         step.now));
             }
             PoolHistory history = WeightDamping.observe(step, pool, observations);
-            boolean majority = observers.size() >= step.settings.majority();
+            boolean majority = observers.size() >= step.settings().majority();
             pools = pools.with(
                     pool.id(),
                     history.withoutExpiredFailures(step.now, window(pool))
@@ -191,14 +196,14 @@ public final class HealthHistory {
                                             ? history.freshSince().or(() -> Optional.of(step.now))
                                             : Optional.empty()));
         }
-        step.planning = step.planning.with().members(members).pools(pools).build();
+        step.setPlanning(step.planning().with().members(members).pools(pools).build());
     }
 
     private static Optional<LeaderTerm> leaderTerm(StepContext step) {
-        if (!(step.log.leadership() instanceof Leadership.Leading(long term))) {
+        if (!(step.log().leadership() instanceof Leadership.Leading(long term))) {
             return Optional.empty();
         }
-        return step.planning
+        return step.planning()
                 .leaderTerm()
                 .filter(leaderTerm -> leaderTerm.term() == term)
                 .or(() -> Optional.of(new LeaderTerm(term, step.now)));

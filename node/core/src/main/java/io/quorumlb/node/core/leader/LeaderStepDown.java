@@ -51,9 +51,13 @@ public final class LeaderStepDown {
             return;
         }
         NodeState state = step.state();
-        if (step.committed.diverged()) {
+        if (step.committed().diverged()) {
             // Any node may take over, also one in maintenance: this one commits nothing any more.
-            transferLeadership(step, "leader-diverged", anyOtherVoter(state, step.now), step.committed.mismatch());
+            transferLeadership(
+                    step,
+                    "leader-diverged",
+                    anyOtherVoter(state, step.now),
+                    step.committed().mismatch());
             return;
         }
         if (inMaintenance(step)) {
@@ -75,7 +79,7 @@ public final class LeaderStepDown {
                             outvoted.get().reason()));
             return;
         }
-        if (step.log.health().disk() == DiskLatency.STUCK) {
+        if (step.log().health().disk() == DiskLatency.STUCK) {
             voterWithHealthyDisk(state, step.now)
                     .ifPresent(node -> transferLeadership(
                             step,
@@ -115,7 +119,7 @@ public final class LeaderStepDown {
     }
 
     private static boolean inMaintenance(StepContext step) {
-        return step.log.cluster().nodes().maintenance(step.settings.self()).isPresent();
+        return step.log().cluster().nodes().maintenance(step.settings().self()).isPresent();
     }
 
     /** Returns any reachable voter that is not in maintenance. */
@@ -134,11 +138,11 @@ public final class LeaderStepDown {
         Duration limit = freshFor(state);
         long freshVoters = countFreshVoters(state, step.now, limit);
         if (freshVoters >= state.settings().majority()) {
-            step.leaderTasks = step.leaderTasks.withNoGossipQuorumSince(Optional.empty());
+            step.setNoGossipQuorumSince(Optional.empty());
             return;
         }
-        MonotonicTime since = step.leaderTasks.noGossipQuorumSince().orElse(step.now);
-        step.leaderTasks = step.leaderTasks.withNoGossipQuorumSince(Optional.of(since));
+        MonotonicTime since = step.leaderTasks().noGossipQuorumSince().orElse(step.now);
+        step.setNoGossipQuorumSince(Optional.of(since));
         if (step.now.since(since).compareTo(limit.multipliedBy(DEAF_FRESHNESS_PERIODS)) > 0) {
             transferLeadership(
                     step, "leader-deaf", bestInformedVoter(state, step.now), describeGossipQuorum(state, freshVoters));
@@ -171,8 +175,9 @@ public final class LeaderStepDown {
     }
 
     private static void transferLeadership(StepContext step, String code, Optional<NodeId> to, String reason) {
-        if (step.now.reached(step.leaderTasks.nextTransferAt())) {
-            step.leaderTasks = step.leaderTasks.transferred(step.now.plus(TRANSFER_RETRY));
+        if (step.now.reached(step.leaderTasks().nextTransferAt())) {
+            step.setNoGossipQuorumSince(Optional.empty());
+            step.setNextTransferAt(step.now.plus(TRANSFER_RETRY));
             step.logEvent(
                     inMaintenance(step) ? Severity.INFO : Severity.WARNING,
                     code,

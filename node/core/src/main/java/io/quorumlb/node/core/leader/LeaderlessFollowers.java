@@ -30,20 +30,20 @@ final class LeaderlessFollowers {
     static Optional<NodeId> check(StepContext step) {
         NodeState state = step.state();
         SortedMap<NodeId, MonotonicTime> leaderless = new TreeMap<>();
-        SortedSet<NodeId> steppedDownFor = new TreeSet<>(step.leaderTasks.steppedDownFor());
+        SortedSet<NodeId> steppedDownFor = new TreeSet<>(step.leaderTasks().steppedDownFor());
         for (NodeId node : state.settings().nodes()) {
-            if (node.equals(step.settings.self())) {
+            if (node.equals(step.settings().self())) {
                 continue;
             }
             Optional<NodeReport> report =
                     ClusterViews.view(state, node, step.now).freshReport();
             if (report.filter(LeaderlessFollowers::hasNoLeader).isPresent()) {
-                leaderless.put(node, step.leaderTasks.leaderless().getOrDefault(node, step.now));
+                leaderless.put(node, step.leaderTasks().leaderless().getOrDefault(node, step.now));
             } else if (report.isPresent()) {
                 steppedDownFor.remove(node);
             }
         }
-        step.leaderTasks = step.leaderTasks.withLeaderless(leaderless).withSteppedDownFor(steppedDownFor);
+        step.setLeaderless(leaderless, steppedDownFor);
         return leaderless.entrySet().stream()
                 .filter(entry -> step.now.since(entry.getValue()).compareTo(LIMIT) > 0
                         && !steppedDownFor.contains(entry.getKey()))

@@ -23,22 +23,22 @@ public final class ListenerMoves {
     private ListenerMoves() {}
 
     public static void tick(StepContext step) {
-        if (step.leaderTasks.listenerMove().isEmpty()
-                && !HELD.anyIn(step.log.cluster().handovers().listeners())) {
+        if (step.leaderTasks().listenerMove().isEmpty()
+                && !HELD.anyIn(step.log().cluster().handovers().listeners())) {
             return;
         }
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         List<ListenerWayChange> held = HELD.values(cluster.handovers().listeners());
         Optional<ListenerMove> move =
                 Proposals.leads(step) && !held.isEmpty() ? Optional.of(advance(step, held)) : Optional.empty();
-        step.leaderTasks = step.leaderTasks.withListenerMove(move);
+        step.setListenerMove(move);
     }
 
     /** Listeners that change during a wait get the next one, so that they neither prolong it nor skip their own. */
     private static ListenerMove advance(StepContext step, List<ListenerWayChange> held) {
         LongSummaryStatistics revisions =
                 held.stream().mapToLong(ListenerMoves::revision).summaryStatistics();
-        ListenerMove move = step.leaderTasks
+        ListenerMove move = step.leaderTasks()
                 .listenerMove()
                 .filter(begun -> begun.revision() >= revisions.getMin())
                 .orElseGet(() -> new ListenerMove(revisions.getMax(), step.now));
@@ -46,7 +46,7 @@ public final class ListenerMoves {
                 .filter(change -> revision(change) <= move.revision())
                 .flatMap(change -> change.pools().stream())
                 .distinct()
-                .flatMap(pool -> step.log.cluster().model().pools().find(pool).stream())
+                .flatMap(pool -> step.log().cluster().model().pools().find(pool).stream())
                 .toList();
         ProposalKey key = ProposalTopic.LISTENER_MOVE.key(move.revision());
         if (Proposals.mayPropose(step, key) && ChangePreparation.isConfirmed(step, pools, move.since())) {

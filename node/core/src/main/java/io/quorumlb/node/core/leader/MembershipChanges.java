@@ -30,8 +30,8 @@ public final class MembershipChanges {
     public static void tick(StepContext step) {
         // Runs once per heartbeat. The commands are idempotent.
         if (Proposals.mayPropose(step, ProposalTopic.MEMBERSHIP.key())
-                && step.now.reached(step.gossip.nextHeartbeat())
-                && step.log.cluster().featureLevel() >= FEATURE_LEVEL_MIN) {
+                && step.now.reached(step.gossip().nextHeartbeat())
+                && step.log().cluster().featureLevel() >= FEATURE_LEVEL_MIN) {
             NodeState state = step.state();
             next(state, step.now)
                     .ifPresent(command -> Proposals.propose(step, ProposalTopic.MEMBERSHIP.key(), command));

@@ -50,17 +50,17 @@ final class PlanningScope {
 
     /** Returns true if a pool is waiting for a scan. */
     static boolean hasDue(StepContext step) {
-        return step.now.reached(step.planning.pausedUntil())
-                && (step.planning.due().isDue(step.now) || RoutineGenerations.hasNext(step));
+        return step.now.reached(step.planning().pausedUntil())
+                && (step.planning().due().isDue(step.now) || RoutineGenerations.hasNext(step));
     }
 
     /** Removes and returns the deferred pools whose turn has come, and then those that have been due for the longest time. */
     static List<Pool> takeDue(StepContext step) {
-        Deadlines due = step.planning.due();
+        Deadlines due = step.planning().due();
         if (!hasDue(step) || Proposals.inFlight(step, ProposalTopic.GENERATION).size() >= PROPOSALS_MAX) {
             return List.of();
         }
-        Model model = step.log.cluster().model();
+        Model model = step.log().cluster().model();
         List<Pool> pools = new ArrayList<>();
         for (int id : RoutineGenerations.takeNext(step)) {
             due = due.without(id);
@@ -73,21 +73,21 @@ final class PlanningScope {
             model.pools().find(id).ifPresent(pools::add);
             members += model.membersOf(id).size();
         }
-        step.planning = step.planning
+        step.setPlanning(step.planning()
                 .with()
                 .due(due)
                 .pausedUntil(due.isDue(step.now) ? step.now.plus(PAUSE) : step.now)
-                .build();
+                .build());
         return Collections.unmodifiableList(pools);
     }
 
     /** Makes pools due no later than the given time. */
     static void schedule(StepContext step, Collection<Integer> pools, MonotonicTime time) {
-        Deadlines due = step.planning.due();
+        Deadlines due = step.planning().due();
         for (int id : pools) {
             due = due.noLaterThan(id, time);
         }
-        step.planning = step.planning.withDue(due);
+        step.setPlanning(step.planning().withDue(due));
     }
 
     /**
@@ -96,16 +96,16 @@ final class PlanningScope {
      * @param leads true if this node may propose generations
      */
     static void scheduleChanged(StepContext step, boolean leads) {
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         var basis = new PlanningBasis(
-                List.of(step.log.leadership(), leads, step.settings.voters(), cluster.featureLevel()),
+                List.of(step.log().leadership(), leads, step.settings().voters(), cluster.featureLevel()),
                 cluster,
-                step.probes,
-                step.probeSchedule.deleted(),
-                step.datapath.handovers().pools(),
+                step.probes(),
+                step.probeSchedule().deleted(),
+                step.datapath().handovers().pools(),
                 held(step),
                 fresh(step));
-        PlanningBasis last = step.planning.basis().orElse(null);
+        PlanningBasis last = step.planning().basis().orElse(null);
         if (last == null || !last.conditions().equals(basis.conditions())) {
             schedule(step, cluster.model().pools().keySet(), step.now);
         } else {
@@ -113,26 +113,26 @@ final class PlanningScope {
             schedule(step, cluster.poolsChangedSince(last.cluster()), written ? batchEnd(step) : step.now);
             schedule(step, changedByNodes(step, last, basis), step.now);
         }
-        step.planning = step.planning.withBasis(Optional.of(basis));
+        step.setPlanning(step.planning().withBasis(Optional.of(basis)));
     }
 
     /** Returns the time at which a new write is planned: at once, unless an earlier change is still in progress. */
     private static MonotonicTime batchEnd(StepContext step) {
-        if (step.now.reached(step.planning.batchUntil())) {
+        if (step.now.reached(step.planning().batchUntil())) {
             boolean busy = !Proposals.inFlight(step, ProposalTopic.GENERATION).isEmpty()
-                    || step.datapath.comparison().attempt().isPresent();
-            step.planning = step.planning.withBatchUntil(busy ? step.now.plus(BATCH_WINDOW) : step.now);
+                    || step.datapath().comparison().attempt().isPresent();
+            step.setPlanning(step.planning().withBatchUntil(busy ? step.now.plus(BATCH_WINDOW) : step.now));
         }
-        return step.planning.batchUntil();
+        return step.planning().batchUntil();
     }
 
     /** Returns the pools with a pending generation whose handover has advanced in this node's switch. */
     static List<Integer> preparedHere(StepContext step, PlanningBasis last) {
-        SortedSet<Integer> changed = step.datapath.handovers().pools().changedSince(last.handovers());
+        SortedSet<Integer> changed = step.datapath().handovers().pools().changedSince(last.handovers());
         return changed.isEmpty()
                 ? List.of()
                 : changed.stream()
-                        .filter(id -> step.planning.pool(id).hasPendingCommit())
+                        .filter(id -> step.planning().pool(id).hasPendingCommit())
                         .toList();
     }
 
@@ -150,7 +150,7 @@ final class PlanningScope {
         }
         SortedSet<Integer> members = changedLocalObservations(step, last.probes());
         members.addAll(now.deleted().changedSince(last.deleted()));
-        for (var record : step.gossip.peers().entrySet()) {
+        for (var record : step.gossip().peers().entrySet()) {
             VersionedRecord content = record.getValue().content();
             RecordVersion known = last.held().getOrDefault(record.getKey(), RecordVersion.none(record.getKey()));
             if (known.incarnation() != content.incarnation()) {
@@ -164,12 +164,12 @@ final class PlanningScope {
                 if (key.kind() == EntryKey.MEMBER) {
                     members.add(key.id());
                 } else if (key.kind() == EntryKey.POOL
-                        && step.planning.pool(key.id()).hasPendingCommit()) {
+                        && step.planning().pool(key.id()).hasPendingCommit()) {
                     pools.add(key.id());
                 }
             }
         }
-        members.forEach(id -> step.probeSchedule
+        members.forEach(id -> step.probeSchedule()
                 .member(model, id)
                 .or(() -> last.deleted().find(id))
                 .ifPresent(member -> pools.add(member.poolId())));
@@ -179,8 +179,8 @@ final class PlanningScope {
     /** Returns the members whose local observation changed. Nearly every probe repeats the previous result. */
     private static SortedSet<Integer> changedLocalObservations(StepContext step, IdMap<MemberProbe> before) {
         SortedSet<Integer> changed = new TreeSet<>();
-        for (int id : step.probes.changedSince(before)) {
-            if (!isSameObservation(step, id, before.get(id), step.probes.get(id))) {
+        for (int id : step.probes().changedSince(before)) {
+            if (!isSameObservation(step, id, before.get(id), step.probes().get(id))) {
                 changed.add(id);
             }
         }
@@ -206,7 +206,7 @@ final class PlanningScope {
 
     private static SortedMap<NodeId, RecordVersion> held(StepContext step) {
         SortedMap<NodeId, RecordVersion> held = new TreeMap<>();
-        step.gossip
+        step.gossip()
                 .peers()
                 .forEach((node, record) -> held.put(node, record.content().recordVersion(node)));
         return held;
@@ -216,7 +216,7 @@ final class PlanningScope {
     private static SortedMap<NodeId, SortedSet<Duration>> fresh(StepContext step) {
         SortedMap<NodeId, SortedSet<Duration>> fresh = new TreeMap<>();
 
-        step.gossip
+        step.gossip()
                 .peers()
                 .forEach((node, record) -> record.covering()
                         .ifPresent(received ->

@@ -19,6 +19,7 @@ import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -35,14 +36,16 @@ public final class PoolUpgrades {
     private static final IdFilter<Pool> UPGRADING =
             new IdFilter<>(pool -> pool.upgrade().isPresent());
 
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+
     private PoolUpgrades() {}
 
-    /** Shares its timer with {@link TrackingEnds}, which runs next and resets it. */
     public static void tick(StepContext step) {
-        if (!Proposals.leads(step) || !step.now.reached(step.leaderTasks.nextHandoverCheck())) {
+        if (!Proposals.leads(step) || !step.now.reached(step.leaderTasks().nextUpgradeCheck())) {
             return;
         }
-        for (Pool pool : UPGRADING.values(step.log.cluster().model().pools())) {
+        step.setNextUpgradeCheck(step.now.plus(PERIOD));
+        for (Pool pool : UPGRADING.values(step.log().cluster().model().pools())) {
             Containment.pool(
                     step,
                     pool.id(),
@@ -52,7 +55,7 @@ public final class PoolUpgrades {
     }
 
     private static void tick(StepContext step, Pool pool, PoolUpgrade upgrade) {
-        long clock = step.log.clock().estimate(step.log.cluster(), step.now);
+        long clock = step.log().clock().estimate(step.log().cluster(), step.now);
         if (clock >= upgrade.untilMillis()) {
             Proposals.propose(step, ProposalTopic.UPGRADE_EXPIRY.key(pool.id()), new Command.AdvanceClock(clock));
             return;
@@ -81,7 +84,7 @@ public final class PoolUpgrades {
 
     /** A planned change goes first, and an upgrade must not use up a guard override, which lasts one generation. */
     private static boolean isQuiescent(StepContext step, Pool pool) {
-        long current = step.log.cluster().generationNumber(pool.id());
+        long current = step.log().cluster().generationNumber(pool.id());
         return pool.override()
                         .filter(override -> override.baseGeneration() == current)
                         .isEmpty()

@@ -23,32 +23,33 @@ final class RoutineGenerations {
     static boolean defer(StepContext step, int poolId) {
         boolean waits = routinePlan(step, poolId)
                         .filter(commit -> !isBeingPrepared(step, commit)
-                                && !ChangePreparation.isUrgent(step.log.cluster(), commit))
+                                && !ChangePreparation.isUrgent(step.log().cluster(), commit))
                         .isPresent()
                 && room(step) <= 0;
-        Deadlines queue = step.planning.deferred();
-        step.planning = step.planning.withDeferred(waits ? queue.noLaterThan(poolId, step.now) : queue.without(poolId));
+        Deadlines queue = step.planning().deferred();
+        step.setPlanning(
+                step.planning().withDeferred(waits ? queue.noLaterThan(poolId, step.now) : queue.without(poolId)));
         return waits;
     }
 
     static boolean isDeferred(StepContext step, int poolId) {
-        return step.planning.deferred().byId().containsKey(poolId);
+        return step.planning().deferred().byId().containsKey(poolId);
     }
 
     /** Returns true if a waiting pool may proceed. */
     static boolean hasNext(StepContext step) {
-        return !step.planning.deferred().isEmpty() && room(step) > 0;
+        return !step.planning().deferred().isEmpty() && room(step) > 0;
     }
 
     /** Removes and returns the waiting pools that may proceed. */
     static List<Integer> takeNext(StepContext step) {
         List<Integer> next = new ArrayList<>();
-        Deadlines queue = step.planning.deferred();
+        Deadlines queue = step.planning().deferred();
         for (long room = room(step); room > 0 && !queue.isEmpty(); room--) {
             next.add(queue.first());
             queue = queue.without(next.getLast());
         }
-        step.planning = step.planning.withDeferred(queue);
+        step.setPlanning(step.planning().withDeferred(queue));
         return next;
     }
 
@@ -61,7 +62,7 @@ final class RoutineGenerations {
     }
 
     private static Optional<Plan.Commit> routinePlan(StepContext step, int poolId) {
-        return step.planning
+        return step.planning()
                 .pool(poolId)
                 .planned()
                 .flatMap(last -> last.plan() instanceof Plan.Commit commit
@@ -72,7 +73,7 @@ final class RoutineGenerations {
 
     /** A preparation expires, so its generation must not wait. */
     private static boolean isBeingPrepared(StepContext step, Plan.Commit commit) {
-        return step.planning
+        return step.planning()
                 .pool(commit.command().poolId())
                 .preparation()
                 .filter(begun -> begun.generation() == commit.command().number())

@@ -30,13 +30,13 @@ final class ScanTimes {
         // A limit is exceeded only just after it is reached.
         Duration staleAfter = Verdicts.freshFor(pool.monitor()).plusNanos(1);
         var times = new ScanTimes(step, step.now.plus(staleAfter));
-        for (Member member : step.probeSchedule.probedOf(step.log.cluster().model(), pool.id())) {
-            step.probes
+        for (Member member : step.probeSchedule().probedOf(step.log().cluster().model(), pool.id())) {
+            step.probes()
                     .find(member.id())
                     .flatMap(MemberProbe::lastResult)
                     .ifPresent(at -> times.add(at.plus(staleAfter)));
         }
-        PoolHistory history = step.planning.pool(pool.id());
+        PoolHistory history = step.planning().pool(pool.id());
         history.recentFailures()
                 .values()
                 .forEach(failure ->
@@ -60,7 +60,7 @@ final class ScanTimes {
                 history.generationAt().ifPresent(at -> add(at.plus(pool.guards().generationInterval())));
             case UNTRIED -> HealthHistory.monitorKnownAt(pool, history).ifPresent(this::add);
             case SETTLING -> {
-                step.planning
+                step.planning()
                         .leaderTerm()
                         .ifPresent(term -> add(term.since().plus(pool.guards().settleMax())));
                 history.freshSince()

@@ -49,11 +49,11 @@ public final class ServiceGrants {
                 step,
                 ProposalTopic.SERVICE,
                 Command.SetService.class,
-                command -> step.log.cluster().inService(command.node()) == (command.service() == Service.IN));
+                command -> step.log().cluster().inService(command.node()) == (command.service() == Service.IN));
         if (!Proposals.mayPropose(step, ProposalTopic.SERVICE.key()) || noRequests(step)) {
             return;
         }
-        List<NodeView> nodes = step.settings.nodes().stream()
+        List<NodeView> nodes = step.settings().nodes().stream()
                 .map(node -> ClusterViews.view(step.state(), node, step.now))
                 .toList();
         trackAnnouncers(step, nodes);
@@ -62,25 +62,27 @@ public final class ServiceGrants {
 
     /** The common case: all nodes are in service and none has asked to leave. */
     private static boolean noRequests(StepContext step) {
-        return step.log.cluster().outOfService().isEmpty()
-                && step.service.wantsOut().isEmpty()
-                && step.gossip.peers().values().stream()
+        return step.log().cluster().outOfService().isEmpty()
+                && step.service().wantsOut().isEmpty()
+                && step.gossip().peers().values().stream()
                         .flatMap(held -> held.report().stream())
                         .allMatch(report -> report.wantsOut().isEmpty());
     }
 
     private static void trackAnnouncers(StepContext step, List<NodeView> nodes) {
         boolean served = nodes.stream().anyMatch(node -> serves(step, node));
-        Optional<MonotonicTime> since =
-                served ? Optional.empty() : step.leaderTasks.noneServingSince().or(() -> Optional.of(step.now));
-        step.leaderTasks = step.leaderTasks.withNoneServingSince(since);
+        Optional<MonotonicTime> since = served
+                ? Optional.empty()
+                : step.leaderTasks().noneServingSince().or(() -> Optional.of(step.now));
+        step.setNoneServingSince(since);
     }
 
     private static boolean serves(StepContext step, NodeView node) {
         return node.reachable()
-                && step.log.cluster().nodes().isForwarding(node.node())
+                && step.log().cluster().nodes().isForwarding(node.node())
                 && node.record()
-                        .filter(record -> record.report().announced() || RouteState.allWithdrawn(step.log.cluster()))
+                        .filter(record -> record.report().announced()
+                                || RouteState.allWithdrawn(step.log().cluster()))
                         .isPresent();
     }
 
@@ -89,12 +91,12 @@ public final class ServiceGrants {
         nodes.stream()
                 .filter(node -> serves(step, node) && wantsOut(node).isEmpty())
                 .forEach(node -> staying.add(node.node()));
-        boolean noneServing = step.leaderTasks
+        boolean noneServing = step.leaderTasks()
                 .noneServingSince()
                 .filter(since -> step.now.since(since).compareTo(NO_ANNOUNCER_LIMIT) > 0)
                 .isPresent();
         for (NodeView node : nodes) {
-            boolean in = step.log.cluster().inService(node.node());
+            boolean in = step.log().cluster().inService(node.node());
             Optional<String> leaveReason = wantsOut(node);
             if (!node.reachable()) {
                 continue;

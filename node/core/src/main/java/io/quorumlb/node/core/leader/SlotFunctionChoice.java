@@ -29,15 +29,15 @@ public final class SlotFunctionChoice {
 
     public static void tick(StepContext step) {
         if (!Proposals.mayPropose(step, ProposalTopic.SLOT_FUNCTION.key())
-                || step.log.cluster().featureLevel() == 0
+                || step.log().cluster().featureLevel() == 0
                 || !FeatureLevelUpgrade.isSettled(step)
-                || !isUndecided(step.log.cluster())) {
+                || !isUndecided(step.log().cluster())) {
             return;
         }
         // Nodes that have verified the packet mark are about to raise the level.
         Optional<SlotFunction> best = bestVerified(step)
                 .filter(function -> function != SlotFunction.PACKET_MARK
-                        || step.log.cluster().featureLevel() >= PACKET_MARK_LEVEL);
+                        || step.log().cluster().featureLevel() >= PACKET_MARK_LEVEL);
         if (best.isPresent()) {
             step.logEvent(
                     Severity.INFO,
@@ -50,8 +50,8 @@ public final class SlotFunctionChoice {
 
     /** Returns true if the first members should wait, because the nodes are about to report their fingerprints. */
     static boolean pending(StepContext step) {
-        return !step.now.reached(step.log.leadershipSince().plus(FINGERPRINT_WAIT))
-                && isUndecided(step.log.cluster())
+        return !step.now.reached(step.log().leadershipSince().plus(FINGERPRINT_WAIT))
+                && isUndecided(step.log().cluster())
                 && (!HashFingerprint.allKnown(step.state())
                         || bestVerified(step).isPresent());
     }

@@ -41,22 +41,22 @@ public final class TrackingEnds {
     private TrackingEnds() {}
 
     public static void tick(StepContext step) {
-        if (Proposals.leads(step) && step.now.reached(step.leaderTasks.nextHandoverCheck())) {
-            step.leaderTasks = step.leaderTasks.withNextHandoverCheck(step.now.plus(PERIOD));
+        if (Proposals.leads(step) && step.now.reached(step.leaderTasks().nextHandoverCheck())) {
+            step.setNextHandoverCheck(step.now.plus(PERIOD));
             endLearning(step);
             endHandovers(step);
         }
     }
 
     private static void endLearning(StepContext step) {
-        Handovers handovers = step.log.cluster().handovers();
+        Handovers handovers = step.log().cluster().handovers();
         SortedMap<Long, MonotonicTime> since = new TreeMap<>();
         OptionalLong oldest = handovers.oldestLearning();
         if (oldest.isPresent()) {
-            since.putAll(step.leaderTasks.learningSince().tailMap(oldest.getAsLong()));
+            since.putAll(step.leaderTasks().learningSince().tailMap(oldest.getAsLong()));
             since.putIfAbsent(handovers.revision(), step.now);
         }
-        step.leaderTasks = step.leaderTasks.withLearningSince(since);
+        step.setLearningSince(since);
         since.entrySet().stream()
                 .filter(seen -> step.now.reached(seen.getValue().plus(LEARNING)))
                 .mapToLong(Map.Entry::getKey)
@@ -66,10 +66,10 @@ public final class TrackingEnds {
     }
 
     private static void endHandovers(StepContext step) {
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         SortedSet<Integer> quietHere = new TreeSet<>();
         cluster.handovers().pools().forEach((pool, handover) -> {
-            if (step.datapath.handovers().isQuiet(pool, handover)) {
+            if (step.datapath().handovers().isQuiet(pool, handover)) {
                 quietHere.add(pool);
             }
         });
@@ -77,7 +77,7 @@ public final class TrackingEnds {
             return;
         }
         NodeState state = step.state();
-        List<NodeView> nodes = step.settings.nodes().stream()
+        List<NodeView> nodes = step.settings().nodes().stream()
                 .map(node -> ClusterViews.view(state, node, step.now))
                 .toList();
         SortedSet<Integer> ending = new TreeSet<>();

@@ -92,8 +92,8 @@ final class WeightDamping {
 
     /** Returns the pool's history with the time since which the votes would drain its last members. */
     static PoolHistory observe(StepContext step, Pool pool, Observations observations) {
-        PoolHistory history = step.planning.pool(pool.id());
-        ClusterState cluster = step.log.cluster();
+        PoolHistory history = step.planning().pool(pool.id());
+        ClusterState cluster = step.log().cluster();
         boolean empties = applies(cluster, pool)
                 && new WeightDamping(step.state(), cluster, pool, observations, step.now).emptiesPool();
         return empties == history.emptyingSince().isPresent()

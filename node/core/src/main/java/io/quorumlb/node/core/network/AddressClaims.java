@@ -48,7 +48,7 @@ public final class AddressClaims {
         SortedMap<NeighbourKey, Neighbour> changed = new TreeMap<>();
         for (NeighbourUpdate update : updates) {
             var key = new NeighbourKey(update.interfaceName(), update.address());
-            Neighbour before = step.neighbours.byKey().get(key);
+            Neighbour before = step.neighbours().byKey().get(key);
             if (before != null) {
                 Neighbour known = changed.getOrDefault(key, before);
                 Neighbour after = switch (update.origin()) {
@@ -58,7 +58,7 @@ public final class AddressClaims {
                 changed.put(key, after);
             }
         }
-        step.neighbours = step.neighbours.with(changed);
+        step.setNeighbours(step.neighbours().with(changed));
     }
 
     /**
@@ -67,7 +67,7 @@ public final class AddressClaims {
      */
     static void applyStaticMacs(StepContext step, SortedMap<NeighbourKey, Neighbour> desired) {
         // A deleted member must not leave a permanent entry on an interface that the host uses too.
-        step.neighbours
+        step.neighbours()
                 .byKey()
                 .forEach((key, known) -> known.configured()
                         .filter(_ -> !desired.containsKey(key) && isShared(step, key))
@@ -75,7 +75,7 @@ public final class AddressClaims {
                                 new NeighbourEntry(key.interfaceName(), key.address(), mac, Lifetime.DYNAMIC)))));
         desired.replaceAll((key, known) -> {
             Optional<MacAddress> before =
-                    Optional.ofNullable(step.neighbours.byKey().get(key)).flatMap(Neighbour::configured);
+                    Optional.ofNullable(step.neighbours().byKey().get(key)).flatMap(Neighbour::configured);
             if (!before.equals(known.configured())) {
                 updateKernel(step, key, known);
             }
@@ -86,14 +86,15 @@ public final class AddressClaims {
     /** Processes the kernel's whole neighbour table. */
     static void onKernelTable(StepContext step, NetworkView view) {
         SortedMap<NeighbourKey, Neighbour> changed = new TreeMap<>();
-        for (Map.Entry<NeighbourKey, Neighbour> entry : step.neighbours.byKey().entrySet()) {
+        for (Map.Entry<NeighbourKey, Neighbour> entry :
+                step.neighbours().byKey().entrySet()) {
             Optional.ofNullable(view.neighbours().get(entry.getKey().interfaceName()))
                     .flatMap(macs -> Optional.ofNullable(macs.get(entry.getKey().address())))
                     .map(mac -> fromKernel(step, entry.getKey(), entry.getValue(), mac))
                     .filter(after -> !after.equals(entry.getValue()))
                     .ifPresent(after -> changed.put(entry.getKey(), after));
         }
-        step.neighbours = step.neighbours.with(changed);
+        step.setNeighbours(step.neighbours().with(changed));
     }
 
     private static Neighbour fromNetwork(StepContext step, NeighbourKey key, Neighbour known, MacAddress mac) {
@@ -130,7 +131,7 @@ public final class AddressClaims {
     }
 
     private static boolean isShared(StepContext step, NeighbourKey key) {
-        return step.settings.attachments().stream()
+        return step.settings().attachments().stream()
                 .anyMatch(attachment ->
                         attachment.shared() && attachment.interfaceName().equals(key.interfaceName()));
     }
@@ -147,25 +148,25 @@ public final class AddressClaims {
         SortedMap<NeighbourKey, Neighbour> skipped = new TreeMap<>();
         for (NeighbourRequest request : requests) {
             var key = new NeighbourKey(request.interfaceName(), request.target());
-            Neighbour known = step.neighbours.byKey().get(key);
+            Neighbour known = step.neighbours().byKey().get(key);
             if (known != null) {
                 Polling polling = known.polling();
                 skipped.put(key, known.with(polling.evaluated(polling.unanswered(), polling.contested())));
             }
         }
-        step.neighbours = step.neighbours.with(skipped);
+        step.setNeighbours(step.neighbours().with(skipped));
     }
 
     /** Evaluates the requests whose response timeout has elapsed. */
     static void evaluate(StepContext step) {
         SortedMap<NeighbourKey, Neighbour> evaluated = new TreeMap<>();
-        step.neighbours.byKey().forEach((key, known) -> {
+        step.neighbours().byKey().forEach((key, known) -> {
             Optional<MonotonicTime> at = known.polling().evaluateAt();
             if (at.isPresent() && step.now.reached(at.get())) {
                 evaluated.put(key, evaluate(step, key, known, at.get()));
             }
         });
-        step.neighbours = step.neighbours.with(evaluated);
+        step.setNeighbours(step.neighbours().with(evaluated));
     }
 
     private static Neighbour evaluate(StepContext step, NeighbourKey key, Neighbour known, MonotonicTime at) {
@@ -204,7 +205,7 @@ public final class AddressClaims {
 
     /** The kernel's table is read at the polling period too, so every read may fall into the wait for a response. */
     private static void correctKernel(StepContext step, NeighbourKey key, Neighbour known) {
-        step.network
+        step.network()
                 .view()
                 .map(view -> view.neighbours().get(key.interfaceName()))
                 .map(macs -> macs.get(key.address()))
@@ -236,7 +237,7 @@ public final class AddressClaims {
                 known.learned().map(MacAddress::toString).orElse("nowhere"),
                 mac,
                 from);
-        step.neighbours = step.neighbours.changed();
+        step.setNeighbours(step.neighbours().changed());
         Neighbour moved = checkStaticMac(
                 step, key, known.learned(mac, from, step.now, confirmedAt).with(Problem.NONE));
         if (from == Source.NETWORK) {

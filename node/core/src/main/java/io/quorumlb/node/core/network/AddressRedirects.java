@@ -32,12 +32,15 @@ public final class AddressRedirects {
     private AddressRedirects() {}
 
     public static void tick(StepContext step) {
-        if (step.network.view().filter(view -> !view.sharedLinks().isEmpty()).isEmpty()) {
+        if (step.network().view().filter(view -> !view.sharedLinks().isEmpty()).isEmpty()) {
             return;
         }
-        RedirectState before = step.network.redirects();
-        var inputs =
-                DecisionInputs.of(step.settings, step.log.cluster().model(), step.log.caughtUp(), step.network.view());
+        RedirectState before = step.network().redirects();
+        var inputs = DecisionInputs.of(
+                step.settings(),
+                step.log().cluster().model(),
+                step.log().caughtUp(),
+                step.network().view());
         boolean retry = !before.pending().isEmpty() && step.now.reached(before.nextRequest());
         if (!retry && inputs.isSameAs(before.inputs())) {
             return;
@@ -47,17 +50,16 @@ public final class AddressRedirects {
         if (request) {
             pending.forEach((name, addresses) -> step.emit(new NodeEffect.RedirectAddresses(name, addresses)));
         }
-        step.network = step.network.with(
-                new RedirectState(inputs, pending, request ? step.now.plus(RETRY) : before.nextRequest()));
+        step.setRedirects(new RedirectState(inputs, pending, request ? step.now.plus(RETRY) : before.nextRequest()));
     }
 
     private static SortedMap<String, SortedSet<IpAddress>> pending(StepContext step) {
         SortedMap<String, SortedSet<IpAddress>> pending = new TreeMap<>();
-        for (Attachment attachment : step.settings.attachments()) {
-            link(step.network.view(), attachment).ifPresent(link -> {
+        for (Attachment attachment : step.settings().attachments()) {
+            link(step.network().view(), attachment).ifPresent(link -> {
                 SortedSet<IpAddress> desired =
-                        required(step.settings, step.log.cluster().model(), attachment);
-                if (!step.log.caughtUp()) {
+                        required(step.settings(), step.log().cluster().model(), attachment);
+                if (!step.log().caughtUp()) {
                     // The filters of the previous controller process may be newer than this node's log.
                     desired.addAll(link.redirected());
                 }

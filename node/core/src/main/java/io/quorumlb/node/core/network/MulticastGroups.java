@@ -25,19 +25,19 @@ public final class MulticastGroups {
 
     /** Reconciles the kernel's group memberships. Changes nothing while the flows are unverified. */
     public static void reconcile(StepContext step) {
-        step.datapath.verified().ifPresent(verified -> join(step, verified));
+        step.datapath().verified().ifPresent(verified -> join(step, verified));
     }
 
     private static void join(StepContext step, SwitchIntent verified) {
         join(
                 step,
-                step.settings.uplink(),
+                step.settings().uplink(),
                 verified.listeners().stream()
                         .map(ServedListener::vip)
-                        .filter(vip -> !step.log.cluster().model().ownedVips().containsKey(vip)));
+                        .filter(vip -> !step.log().cluster().model().ownedVips().containsKey(vip)));
         verified.segments()
                 .forEach((segment, port) -> Optional.ofNullable(
-                                step.settings.segments().get(segment))
+                                step.settings().segments().get(segment))
                         .ifPresent(attachment -> join(
                                 step,
                                 attachment,
@@ -49,7 +49,7 @@ public final class MulticastGroups {
             return;
         }
         String name = attachment.interfaceName();
-        Optional<SortedSet<Ipv6Address>> joined = step.network
+        Optional<SortedSet<Ipv6Address>> joined = step.network()
                 .view()
                 .flatMap(view -> Optional.ofNullable(view.interfaces().get(name)))
                 .map(InterfaceAddress::groups);

@@ -50,25 +50,32 @@ public final class NeighbourResolution {
 
     private NeighbourResolution() {}
 
+    /** Makes the check for due requests run at once. */
+    static void retryNow(StepContext step) {
+        step.setNeighbours(step.neighbours().withDue(step.now));
+    }
+
     public static void tick(StepContext step) {
-        Model model = step.log.cluster().model();
+        Model model = step.log().cluster().model();
         SortedSet<NeighbourKey> additional = deleted(step);
-        step.network
+        step.network()
                 .view()
                 .ifPresent(view -> additional.addAll(view.hostRoutes().gateways()));
-        if (step.neighbours.coversModel(model) && step.neighbours.additional().equals(additional)) {
-            step.neighbours = step.neighbours.at(model);
+        if (step.neighbours().coversModel(model)
+                && step.neighbours().additional().equals(additional)) {
+            step.setNeighbours(step.neighbours().at(model));
         } else {
             SortedMap<NeighbourKey, Neighbour> required = requiredNeighbours(step);
             additional.forEach(key -> require(step, required, key, Optional.empty()));
             AddressClaims.applyStaticMacs(step, required);
-            step.neighbours = step.neighbours.at(model, additional, required);
-            step.network.view().ifPresent(view -> AddressClaims.onKernelTable(step, view));
+            step.setNeighbours(step.neighbours().at(model, additional, required));
+            step.network().view().ifPresent(view -> AddressClaims.onKernelTable(step, view));
         }
-        if (!step.now.reached(step.neighbours.due()) || !step.now.reached(step.neighbours.nextScan())) {
+        if (!step.now.reached(step.neighbours().due())
+                || !step.now.reached(step.neighbours().nextScan())) {
             return;
         }
-        step.neighbours = step.neighbours.withNextScan(step.now.plus(SCAN_PERIOD));
+        step.setNeighbours(step.neighbours().withNextScan(step.now.plus(SCAN_PERIOD)));
         AddressClaims.evaluate(step);
         sendRequests(step);
     }
@@ -76,13 +83,13 @@ public final class NeighbourResolution {
     /** Returns the neighbours that the node sends to, with their current state. */
     private static SortedMap<NeighbourKey, Neighbour> requiredNeighbours(StepContext step) {
         SortedMap<NeighbourKey, Neighbour> required = new TreeMap<>();
-        String uplink = step.settings.uplink().interfaceName();
-        step.settings
+        String uplink = step.settings().uplink().interfaceName();
+        step.settings()
                 .nextHops()
                 .values()
                 .forEach(router -> require(step, required, new NeighbourKey(uplink, router), Optional.empty()));
-        for (Segment segment : step.log.cluster().model().segments().values()) {
-            Attachment attachment = step.settings.segments().get(segment.name());
+        for (Segment segment : step.log().cluster().model().segments().values()) {
+            Attachment attachment = step.settings().segments().get(segment.name());
             if (attachment != null) {
                 segment.networks().stream()
                         .flatMap(network -> network.router().stream())
@@ -93,7 +100,7 @@ public final class NeighbourResolution {
                                 Optional.empty()));
             }
         }
-        step.log.cluster().model().members().values().stream()
+        step.log().cluster().model().members().values().stream()
                 .filter(member -> !member.retired())
                 .forEach(
                         member -> key(step, member).ifPresent(key -> require(step, required, key, member.staticMac())));
@@ -105,13 +112,13 @@ public final class NeighbourResolution {
      */
     private static SortedSet<NeighbourKey> deleted(StepContext step) {
         SortedSet<NeighbourKey> keys = new TreeSet<>();
-        for (BuiltTable table : BuiltTable.WITH_DELETED.values(step.datapath.built())) {
+        for (BuiltTable table : BuiltTable.WITH_DELETED.values(step.datapath().built())) {
             for (TableMember member : table.deleted().values()) {
                 IpAddress address = member.key().address();
-                step.log.cluster().model().segments().values().stream()
+                step.log().cluster().model().segments().values().stream()
                         .filter(segment -> segment.contains(address))
                         .flatMap(segment ->
-                                Optional.ofNullable(step.settings.segments().get(segment.name())).stream())
+                                Optional.ofNullable(step.settings().segments().get(segment.name())).stream())
                         .forEach(attachment -> keys.add(new NeighbourKey(attachment.interfaceName(), address)));
             }
         }
@@ -128,7 +135,7 @@ public final class NeighbourResolution {
             NeighbourKey key,
             Optional<MacAddress> configured) {
         Optional<Neighbour> listed = Optional.ofNullable(required.get(key));
-        Neighbour known = Optional.ofNullable(step.neighbours.byKey().get(key))
+        Neighbour known = Optional.ofNullable(step.neighbours().byKey().get(key))
                 .orElseGet(() -> Neighbour.unknown(Optional.empty(), step.now));
         required.put(
                 key, known.configuredAs(listed.flatMap(Neighbour::configured).or(() -> configured)));
@@ -139,18 +146,19 @@ public final class NeighbourResolution {
      * its segment, or is the member itself.
      */
     public static Optional<NeighbourKey> key(StepContext step, Member member) {
-        Model model = step.log.cluster().model();
+        Model model = step.log().cluster().model();
         IpAddress nextHop = model.nextHop(member);
         return model.segments()
                 .find(member.segmentId())
-                .flatMap(segment -> Optional.ofNullable(step.settings.segments().get(segment.name())))
+                .flatMap(segment ->
+                        Optional.ofNullable(step.settings().segments().get(segment.name())))
                 .filter(attachment -> localMac(step, attachment, nextHop).isEmpty())
                 .map(attachment -> new NeighbourKey(attachment.interfaceName(), nextHop));
     }
 
     /** Returns the host's MAC address if it has the address on a shared link. A host does not resolve itself. */
     public static Optional<MacAddress> localMac(StepContext step, Attachment attachment, IpAddress address) {
-        return step.network
+        return step.network()
                 .view()
                 .filter(_ -> attachment.shared())
                 .flatMap(view -> Optional.ofNullable(view.interfaces().get(attachment.interfaceName())))
@@ -162,7 +170,7 @@ public final class NeighbourResolution {
     public static boolean respondedSince(StepContext step, Member member, MonotonicTime time) {
         return key(step, member)
                 .filter(key -> key.address().equals(member.key().address()))
-                .map(key -> step.neighbours.byKey().get(key))
+                .map(key -> step.neighbours().byKey().get(key))
                 .flatMap(Neighbour::confirmed)
                 .filter(at -> at.reached(time))
                 .isPresent();
@@ -170,48 +178,48 @@ public final class NeighbourResolution {
 
     /** Resolves a member's address at once after a failed probe, because the address may have moved. */
     public static void onProbeFailed(StepContext step, int memberId) {
-        step.log
+        step.log()
                 .cluster()
                 .model()
                 .members()
                 .find(memberId)
                 .flatMap(member -> key(step, member))
                 .ifPresent(key -> {
-                    Neighbour known = step.neighbours.byKey().get(key);
+                    Neighbour known = step.neighbours().byKey().get(key);
                     if (known != null && !step.now.reached(known.polling().next())) {
                         SortedMap<NeighbourKey, Neighbour> one = new TreeMap<>();
                         one.put(key, known.with(known.polling().soon(step.now)));
-                        step.neighbours = step.neighbours.with(one);
+                        step.setNeighbours(step.neighbours().with(one));
                     }
                 });
     }
 
     private static void sendRequests(StepContext step) {
-        Duration period = period(step.neighbours.byKey().size());
+        Duration period = period(step.neighbours().byKey().size());
         SortedMap<NeighbourKey, Neighbour> requested = new TreeMap<>();
         List<NeighbourRequest> requests = new ArrayList<>();
         MonotonicTime due = step.now.plus(PERIOD);
         int position = 0;
-        for (var entry : step.neighbours.byKey().entrySet()) {
+        for (var entry : step.neighbours().byKey().entrySet()) {
             int group = position++ / GROUP;
             Polling polling = entry.getValue().polling();
             if (polling.evaluateAt().isPresent()
                     || !step.now.reached(polling.next())
-                    || !step.neighbours.requestBudget().permits(step.now, REQUEST_SPACING, REQUEST_BURST)) {
+                    || !step.neighbours().requestBudget().permits(step.now, REQUEST_SPACING, REQUEST_BURST)) {
                 due = due.min(polling.due());
                 continue;
             }
             request(step, entry.getKey()).ifPresent(request -> {
                 requests.add(request);
                 MonotonicTime next =
-                        PhasedSchedule.next(step.now, step.settings.self().value() + "/" + group, period);
+                        PhasedSchedule.next(step.now, step.settings().self().value() + "/" + group, period);
                 requested.put(
                         entry.getKey(), entry.getValue().with(polling.requestSent(step.now, RESPONSE_TIMEOUT, next)));
-                step.neighbours = step.neighbours.withRequestBudget(
-                        step.neighbours.requestBudget().spent(step.now, REQUEST_SPACING));
+                step.setNeighbours(step.neighbours()
+                        .withRequestBudget(step.neighbours().requestBudget().spent(step.now, REQUEST_SPACING)));
             });
         }
-        step.neighbours = step.neighbours.withDue(due).with(requested);
+        step.setNeighbours(step.neighbours().withDue(due).with(requested));
         if (!requests.isEmpty()) {
             step.emit(new NodeEffect.ResolveNeighbours(requests));
         }
@@ -225,7 +233,7 @@ public final class NeighbourResolution {
 
     /** Returns the request for an address; empty while the node has no address of that family on the interface. */
     public static Optional<NeighbourRequest> request(StepContext step, NeighbourKey key) {
-        return step.network
+        return step.network()
                 .view()
                 .flatMap(view -> Optional.ofNullable(view.interfaces().get(key.interfaceName())))
                 .flatMap(link -> nearest(link.addresses(), key.address())

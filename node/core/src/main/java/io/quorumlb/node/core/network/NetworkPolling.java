@@ -23,11 +23,11 @@ public final class NetworkPolling {
 
     public static void onNetworkRead(StepContext step, NetworkView view) {
         // An unchanged view keeps its identity, which makes later comparisons cheap.
-        if (step.network.view().filter(view::equals).isEmpty()) {
-            SharedLinkCheck.logChanges(step, step.network.view(), view);
-            step.network = step.network.with(view);
+        if (step.network().view().filter(view::equals).isEmpty()) {
+            SharedLinkCheck.logChanges(step, step.network().view(), view);
+            step.setNetwork(step.network().with(view));
             // A request may have lacked a source address.
-            step.neighbours = step.neighbours.withDue(step.now);
+            NeighbourResolution.retryNow(step);
         }
         AddressClaims.onKernelTable(step, view);
         MulticastGroups.reconcile(step);
@@ -35,16 +35,26 @@ public final class NetworkPolling {
 
     /** Records that a probe could not be sent because of a local error. */
     public static void onSendFailure(StepContext step, String error) {
-        Optional<SendFailure> before = step.network.sendFailure();
+        Optional<SendFailure> before = step.network().sendFailure();
         if (before.filter(known -> known.error().equals(error)).isEmpty()) {
             if (before.filter(known -> !step.now.reached(known.last().plus(REASON_KEPT)))
                     .isPresent()) {
                 return;
             }
             step.logEvent(Severity.WARNING, "cannot-ask", "%s", describe(error));
-            step.dirty = true;
+            step.markDirty();
         }
-        step.network = step.network.with(Optional.of(new SendFailure(error, step.now)));
+        step.setNetwork(step.network().with(Optional.of(new SendFailure(error, step.now))));
+    }
+
+    /** Forgets the last send failure, so that the next one is recorded whatever its reason. */
+    public static void clearSendFailure(StepContext step) {
+        step.setNetwork(step.network().with(Optional.empty()));
+    }
+
+    /** Makes the next poll due at once. */
+    public static void pollNow(StepContext step) {
+        step.setNetwork(step.network().withNextRead(step.now));
     }
 
     /** Returns a description of the local error that prevents probing; empty if there is none. */
@@ -57,17 +67,17 @@ public final class NetworkPolling {
     }
 
     public static void tick(StepContext step) {
-        if (step.now.reached(step.network.nextRead())) {
-            step.network = step.network.withNextRead(step.now.plus(PERIOD));
+        if (step.now.reached(step.network().nextRead())) {
+            step.setNetwork(step.network().withNextRead(step.now.plus(PERIOD)));
             step.emit(new NodeEffect.ReadNetwork());
         }
-        if (step.network
+        if (step.network()
                 .sendFailure()
                 .filter(failure -> step.now.since(failure.last()).compareTo(SEND_FAILURE_KEPT) > 0)
                 .isPresent()) {
             step.logEvent(Severity.INFO, "asks-again", "this node can send probes again");
-            step.network = step.network.with(Optional.empty());
-            step.dirty = true;
+            clearSendFailure(step);
+            step.markDirty();
         }
     }
 }

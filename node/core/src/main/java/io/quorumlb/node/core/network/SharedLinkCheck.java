@@ -105,9 +105,9 @@ public final class SharedLinkCheck {
         if (after.sharedLinks().equals(before.map(NetworkView::sharedLinks).orElse(null))) {
             return;
         }
-        Model model = step.log.cluster().model();
-        List<Status> old = of(step.settings, model, before);
-        for (Status status : of(step.settings, model, Optional.of(after))) {
+        Model model = step.log().cluster().model();
+        List<Status> old = of(step.settings(), model, before);
+        for (Status status : of(step.settings(), model, Optional.of(after))) {
             Optional<Status> previous = old.stream()
                     .filter(other -> other.interfaceName().equals(status.interfaceName()))
                     .findFirst();
@@ -128,7 +128,7 @@ public final class SharedLinkCheck {
                     step.logEvent(Severity.WARNING, "address-on-host", "%s", describeConflict(address));
                 }
             }
-            step.dirty = true;
+            step.markDirty();
         }
     }
 }

@@ -24,7 +24,8 @@ public final class Proposals {
 
     /** Returns true if this node acts as leader: it was elected, and has caught up since its start or last pause. */
     public static boolean leads(StepContext step) {
-        return step.log.leadership() instanceof Leadership.Leading && step.log.caughtUp();
+        return step.log().leadership() instanceof Leadership.Leading
+                && step.log().caughtUp();
     }
 
     /** Returns true if this node leads and the key has no proposal in flight. */
@@ -34,7 +35,7 @@ public final class Proposals {
 
     /** Returns true if the key has a proposal that is neither released nor due for a retry. */
     public static boolean isInFlight(StepContext step, ProposalKey key) {
-        return step.proposals
+        return step.proposals()
                 .find(key)
                 .filter(proposal -> proposal.isInFlight(step.now))
                 .isPresent();
@@ -42,7 +43,7 @@ public final class Proposals {
 
     /** Returns the topic's keys that have a proposal in flight. */
     public static List<ProposalKey> inFlight(StepContext step, ProposalTopic topic) {
-        return step.proposals.of(topic).stream()
+        return step.proposals().of(topic).stream()
                 .filter(proposal -> proposal.isInFlight(step.now))
                 .map(Proposal::key)
                 .toList();
@@ -54,7 +55,7 @@ public final class Proposals {
      */
     public static void propose(StepContext step, ProposalKey key, Command command) {
         if (mayPropose(step, key)) {
-            step.proposals = step.proposals.with(Proposal.of(key, command, step.now), step.now);
+            step.setProposals(step.proposals().with(Proposal.of(key, command, step.now), step.now));
             step.emit(new NodeEffect.Propose(command));
         }
     }
@@ -66,7 +67,7 @@ public final class Proposals {
      */
     public static <C extends Command> List<ProposalKey> releaseFinished(
             StepContext step, ProposalTopic topic, Class<C> type, Predicate<C> isApplied) {
-        List<ProposalKey> finished = step.proposals.of(topic).stream()
+        List<ProposalKey> finished = step.proposals().of(topic).stream()
                 .filter(proposal -> !proposal.isInFlight(step.now) || isApplied.test(type.cast(proposal.command())))
                 .map(Proposal::key)
                 .toList();
@@ -76,7 +77,7 @@ public final class Proposals {
 
     /** Frees a key at once, because its proposal is outdated. That entry may still be committed. */
     public static void release(StepContext step, ProposalKey key) {
-        step.proposals = step.proposals.without(key);
+        step.setProposals(step.proposals().without(key));
     }
 
     /**
@@ -85,16 +86,16 @@ public final class Proposals {
      * @return the proposal's key; empty if it was released or replaced, in which case the result means nothing
      */
     public static Optional<ProposalKey> onFinished(StepContext step, Command command, ProposeOutcome outcome) {
-        Optional<Proposal> finished = step.proposals.byKey().values().stream()
+        Optional<Proposal> finished = step.proposals().byKey().values().stream()
                 .filter(proposal -> proposal.command().equals(command))
                 .findFirst();
         finished.ifPresent(
-                proposal -> step.proposals = step.proposals.with(proposal.after(outcome, step.now), step.now));
+                proposal -> step.setProposals(step.proposals().with(proposal.after(outcome, step.now), step.now)));
         return finished.map(Proposal::key);
     }
 
     /** Forgets all proposals. The next leader, which may be this node in a new term, decides from its own state. */
     public static void onLeadershipChanged(StepContext step) {
-        step.proposals = ProposalState.NONE;
+        step.setProposals(ProposalState.NONE);
     }
 }

@@ -30,13 +30,13 @@ public final class CommittedStateCheck {
     private CommittedStateCheck() {}
 
     public static void tick(StepContext step) {
-        if (!step.updatedPeers.isEmpty()) {
+        if (!step.updatedPeers().isEmpty()) {
             compareWithMajority(step);
         }
-        StateDigestState state = step.committed;
-        long applied = step.log.appliedIndex();
+        StateDigestState state = step.committed();
+        long applied = step.log().appliedIndex();
         if (applied != state.index()) {
-            step.committed = state.at(applied, step.now);
+            step.setCommitted(state.at(applied, step.now));
             return;
         }
         Optional<CommittedDigest> known = state.known();
@@ -44,16 +44,16 @@ public final class CommittedStateCheck {
         boolean quiet = step.now.reached(state.since().plus(QUIET));
         if (applied > 0
                 && quiet
-                && step.log.caughtUp()
+                && step.log().caughtUp()
                 && step.now.reached(state.requestedAt().plus(pause))) {
-            step.committed = state.requested(step.now);
-            step.emit(new NodeEffect.ComputeStateDigest(applied, step.log.cluster()));
+            step.setCommitted(state.requested(step.now));
+            step.emit(new NodeEffect.ComputeStateDigest(applied, step.log().cluster()));
         }
     }
 
     public static void onDigestComputed(StepContext step, CommittedDigest digest) {
-        step.dirty |= !step.committed.known().equals(Optional.of(digest));
-        step.committed = step.committed.with(digest);
+        step.markDirtyIf(!step.committed().known().equals(Optional.of(digest)));
+        step.setCommitted(step.committed().with(digest));
         compareWithMajority(step);
     }
 
@@ -62,7 +62,7 @@ public final class CommittedStateCheck {
      * again.
      */
     private static void compareWithMajority(StepContext step) {
-        step.committed
+        step.committed()
                 .known()
                 .ifPresent(own -> majority(step, own.index())
                         .ifPresent(majorityDigest -> compareWithMajority(step, own, majorityDigest)));
@@ -70,36 +70,40 @@ public final class CommittedStateCheck {
 
     private static void compareWithMajority(StepContext step, CommittedDigest own, Digest majorityDigest) {
         boolean agrees = majorityDigest.equals(own.digest());
-        if (agrees == step.committed.mismatch().isEmpty()) {
+        if (agrees == step.committed().mismatch().isEmpty()) {
             return;
         }
         if (agrees) {
-            step.committed = step.committed.withMismatch("");
+            step.setCommitted(step.committed().withMismatch(""));
             step.logEvent(Severity.INFO, "state-agrees", "committed state matches the majority again");
         } else {
-            step.committed = step.committed.withMismatch(
-                    "committed state differs from the majority: at Raft index %d this node has digest %s, the majority has %s"
-                            .formatted(own.index(), own.digest(), majorityDigest));
-            step.logEvent(Severity.WARNING, "state-differs", "%s", step.committed.mismatch());
+            step.setCommitted(step.committed()
+                    .withMismatch(
+                            "committed state differs from the majority: at Raft index %d this node has digest %s, the majority has %s"
+                                    .formatted(own.index(), own.digest(), majorityDigest)));
+            step.logEvent(
+                    Severity.WARNING, "state-differs", "%s", step.committed().mismatch());
         }
-        step.dirty = true;
+        step.markDirty();
     }
 
     /** Returns the digest that a majority of all voters reported for a Raft index. */
     private static Optional<Digest> majority(StepContext step, long index) {
         SortedMap<NodeId, Digest> digests = new TreeMap<>();
-        for (NodeId node : step.settings.voters()) {
-            Optional<CommittedDigest> known = node.equals(step.settings.self())
-                    ? step.committed.known()
-                    : Optional.ofNullable(step.gossip.peers().get(node))
+        for (NodeId node : step.settings().voters()) {
+            Optional<CommittedDigest> known = node.equals(step.settings().self())
+                    ? step.committed().known()
+                    : Optional.ofNullable(step.gossip().peers().get(node))
                             .flatMap(PeerRecord::report)
-                            .filter(report -> report.featureLevel() == step.settings.featureLevel())
+                            .filter(report ->
+                                    report.featureLevel() == step.settings().featureLevel())
                             .flatMap(report -> report.committed());
             known.filter(digest -> digest.index() == index).ifPresent(digest -> digests.put(node, digest.digest()));
         }
         Collection<Digest> all = digests.values();
         return all.stream()
-                .filter(one -> all.stream().filter(one::equals).count() >= step.settings.majority())
+                .filter(one -> all.stream().filter(one::equals).count()
+                        >= step.settings().majority())
                 .findFirst();
     }
 }

@@ -23,7 +23,7 @@ final class EmptyPoolLog {
                         cluster.model().pools().find(pool).orElseThrow().monitor();
                 Duration probing =
                         monitor.interval().multipliedBy(monitor.rise()).plus(monitor.timeout());
-                step.log = step.log.withNewPools(step.log.newPools().with(pool, step.now.plus(probing.plus(MARGIN))));
+                step.setNewPools(step.log().newPools().with(pool, step.now.plus(probing.plus(MARGIN))));
                 step.logEvent(
                         Severity.INFO,
                         "pool-empty",
@@ -33,7 +33,7 @@ final class EmptyPoolLog {
             } else if (!old.empty(pool)) {
                 warn(step, pool);
             } else if (!cluster.empty(pool)) {
-                step.log = step.log.withNewPools(step.log.newPools().without(pool));
+                step.setNewPools(step.log().newPools().without(pool));
                 step.logEvent(
                         Severity.INFO,
                         "pool-filled",
@@ -45,9 +45,9 @@ final class EmptyPoolLog {
     }
 
     static void tick(StepContext step) {
-        for (int pool : step.log.newPools().due(step.now)) {
-            step.log = step.log.withNewPools(step.log.newPools().without(pool));
-            if (step.log.cluster().empty(pool)) {
+        for (int pool : step.log().newPools().due(step.now)) {
+            step.setNewPools(step.log().newPools().without(pool));
+            if (step.log().cluster().empty(pool)) {
                 warn(step, pool);
             }
         }
@@ -59,6 +59,6 @@ final class EmptyPoolLog {
                 "pool-empty",
                 "pool has no eligible members pool=%d generation=%d",
                 pool,
-                step.log.cluster().emptySince().getOrDefault(pool, 0L));
+                step.log().cluster().emptySince().getOrDefault(pool, 0L));
     }
 }

@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.node.core.discovery.DnsDiscovery;
 import io.quorumlb.node.core.gateway.GatewayAssignment;
+import io.quorumlb.node.core.gossip.GossipExchange;
 import io.quorumlb.node.core.health.ProbeScheduler;
 import io.quorumlb.node.core.install.FlowReconciler;
 import io.quorumlb.node.core.leader.HealthHistory;
@@ -48,27 +49,27 @@ public final class RaftLogFollower {
                     "node-paused",
                     "process paused for %d ms; making no changes until a read barrier confirms the Raft log is current",
                     paused.toMillis());
-            step.log = step.log.with(barrierInFlight(step) ? Barrier.OUTDATED : Barrier.NEEDED, step.now);
+            step.setLog(step.log().with(barrierInFlight(step) ? Barrier.OUTDATED : Barrier.NEEDED, step.now));
             FlowReconciler.onResume(step);
-            step.gateways = step.gateways.afterPause(step.now);
+            step.resetGatewaysAfterPause();
             Proposals.release(step, ProposalTopic.GATEWAYS.key());
             Proposals.release(step, ProposalTopic.VIP_OWNERSHIP.key());
             ProbeScheduler.onResume(step);
-            step.dirty = true;
+            step.markDirty();
         }
     }
 
     private static boolean barrierInFlight(StepContext step) {
-        return step.log.barrier() == Barrier.PENDING || step.log.barrier() == Barrier.OUTDATED;
+        return step.log().barrier() == Barrier.PENDING || step.log().barrier() == Barrier.OUTDATED;
     }
 
     public static void onLogAdvanced(StepContext step, long index, ClusterState cluster) {
-        ClusterState old = step.log.cluster();
-        step.log = step.log.with(index, cluster);
+        ClusterState old = step.log().cluster();
+        step.setLog(step.log().with(index, cluster));
         if (old.equals(cluster)) {
             return;
         }
-        step.dirty = true;
+        step.markDirty();
         updateMembership(step, cluster);
         // None of these may roll the new state back: the node would never apply another entry.
         HealthHistory.onLogAdvanced(step, old, cluster);
@@ -79,7 +80,7 @@ public final class RaftLogFollower {
     }
 
     private static void logChanges(StepContext step, ClusterState old, ClusterState cluster) {
-        if (step.log.caughtUp()) {
+        if (step.log().caughtUp()) {
             EmptyPoolLog.logChanges(step, old, cluster);
             logServiceChanges(step, old, cluster);
             logMaintenance(step, old, cluster);
@@ -100,11 +101,11 @@ public final class RaftLogFollower {
 
     /** Replaces the configured membership with the committed one, once a membership has been committed. */
     private static void updateMembership(StepContext step, ClusterState cluster) {
-        NodeSettings present = step.settings.withCommittedMembership(cluster.nodes());
-        if (!present.equals(step.settings)) {
-            boolean wasMember = step.settings.nodes().contains(step.settings.self());
-            step.settings = present;
-            step.gossip = step.gossip.retainNodes(present.nodes());
+        NodeSettings present = step.settings().withCommittedMembership(cluster.nodes());
+        if (!present.equals(step.settings())) {
+            boolean wasMember = step.settings().nodes().contains(step.settings().self());
+            step.setSettings(present);
+            GossipExchange.onMembershipChanged(step);
             step.emit(new NodeEffect.ConnectNodes(present.membership().addresses()));
             step.logEvent(
                     Severity.INFO,
@@ -112,7 +113,7 @@ public final class RaftLogFollower {
                     "cluster membership changed nodes=%s voters=%s",
                     present.nodes(),
                     present.voters());
-            if (wasMember && step.log.caughtUp() && !present.nodes().contains(present.self())) {
+            if (wasMember && step.log().caughtUp() && !present.nodes().contains(present.self())) {
                 step.logEvent(
                         Severity.WARNING,
                         "node-removed",
@@ -137,13 +138,13 @@ public final class RaftLogFollower {
      * committed.
      */
     private static void logCaughtUp(StepContext step) {
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         step.logEvent(
                 Severity.INFO,
                 "caught-up",
                 "caught up with the Raft log index=%d generations=%s empty=%s out_of_service=%s maintenance=%s"
                         + " gateways_away=%s",
-                step.log.appliedIndex(),
+                step.log().appliedIndex(),
                 cluster.model().pools().values().stream()
                         .map(pool -> pool.name() + "=" + cluster.generationNumber(pool.id()))
                         .toList(),
@@ -226,27 +227,27 @@ public final class RaftLogFollower {
     }
 
     public static void onLeadershipChanged(StepContext step, Leadership leadership) {
-        if (!leadership.equals(step.log.leadership())) {
-            LogState before = step.log;
-            step.log = before.with(leadership, step.now);
-            if (!before.isLeaderless() || !step.log.isLeaderless()) {
+        if (!leadership.equals(step.log().leadership())) {
+            LogState before = step.log();
+            step.setLog(before.with(leadership, step.now));
+            if (!before.isLeaderless() || !step.log().isLeaderless()) {
                 step.logEvent(
-                        step.log.isLeaderless() ? Severity.WARNING : Severity.INFO,
+                        step.log().isLeaderless() ? Severity.WARNING : Severity.INFO,
                         "leadership-changed",
                         "leadership changed from %s to %s",
                         before.leadership(),
                         leadership);
             }
             Proposals.onLeadershipChanged(step);
-            step.leaderTasks = step.leaderTasks.afterLeadershipChange();
-            step.dirty = true;
+            step.resetLeaderTasks();
+            step.markDirty();
         }
     }
 
     public static void onDiskSpeedChanged(StepContext step, DiskLatency pace) {
-        DiskLatency before = step.log.health().disk();
-        step.log = step.log.with(step.log.health().with(pace));
-        step.dirty = true;
+        DiskLatency before = step.log().health().disk();
+        step.setLog(step.log().with(step.log().health().with(pace)));
+        step.markDirty();
         if (pace == DiskLatency.WELL) {
             step.logEvent(
                     Severity.INFO,
@@ -260,8 +261,8 @@ public final class RaftLogFollower {
     }
 
     public static void onLogFailed(StepContext step, String reason) {
-        step.log = step.log.with(step.log.health().failed(reason));
-        step.dirty = true;
+        step.setLog(step.log().with(step.log().health().failed(reason)));
+        step.markDirty();
         step.logEvent(
                 Severity.WARNING,
                 "log-failed",
@@ -270,25 +271,26 @@ public final class RaftLogFollower {
     }
 
     public static void onBarrierFinished(StepContext step, boolean caughtUp) {
-        if (step.log.barrier() == Barrier.OUTDATED) {
-            step.log = step.log.with(Barrier.NEEDED, step.now);
-        } else if (step.log.barrier() == Barrier.PENDING && caughtUp) {
-            step.log = step.log.with(Barrier.PASSED, step.now);
+        if (step.log().barrier() == Barrier.OUTDATED) {
+            step.setLog(step.log().with(Barrier.NEEDED, step.now));
+        } else if (step.log().barrier() == Barrier.PENDING && caughtUp) {
+            step.setLog(step.log().with(Barrier.PASSED, step.now));
             logCaughtUp(step);
-            step.dirty = true;
-        } else if (step.log.barrier() == Barrier.PENDING) {
-            step.log = step.log.with(Barrier.NEEDED, step.now.plus(BARRIER_RETRY));
+            step.markDirty();
+        } else if (step.log().barrier() == Barrier.PENDING) {
+            step.setLog(step.log().with(Barrier.NEEDED, step.now.plus(BARRIER_RETRY)));
         }
     }
 
     public static void tick(StepContext step) {
         EmptyPoolLog.tick(step);
         boolean lost = barrierInFlight(step)
-                && step.now.reached(step.log.barrierRequestedAt().plus(BARRIER_TIMEOUT));
-        boolean needed = step.log.barrier() == Barrier.NEEDED && step.now.reached(step.log.barrierRequestedAt());
-        boolean leaderKnown = !(step.log.leadership() instanceof Leadership.Searching);
+                && step.now.reached(step.log().barrierRequestedAt().plus(BARRIER_TIMEOUT));
+        boolean needed = step.log().barrier() == Barrier.NEEDED
+                && step.now.reached(step.log().barrierRequestedAt());
+        boolean leaderKnown = !(step.log().leadership() instanceof Leadership.Searching);
         if ((lost || needed) && leaderKnown) {
-            step.log = step.log.with(Barrier.PENDING, step.now);
+            step.setLog(step.log().with(Barrier.PENDING, step.now));
             step.emit(new NodeEffect.ReadBarrier());
         }
     }

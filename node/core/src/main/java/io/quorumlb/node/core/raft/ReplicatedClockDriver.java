@@ -22,8 +22,8 @@ public final class ReplicatedClockDriver {
     private ReplicatedClockDriver() {}
 
     public static void onLogAdvanced(StepContext step, ClusterState old, ClusterState cluster) {
-        step.log = step.log.with(step.log.clock().advanced(old, cluster, step.now));
-        if (step.log.caughtUp()) {
+        step.setClock(step.log().clock().advanced(old, cluster, step.now));
+        if (step.log().caughtUp()) {
             old.timers().members().forEach((id, timers) -> logExpiredTimers(step, cluster, id, timers));
         }
     }
@@ -48,17 +48,17 @@ public final class ReplicatedClockDriver {
     }
 
     public static void tick(StepContext step) {
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         OptionalLong next = cluster.timers().nextMillis();
         if (next.isEmpty() || !Proposals.mayPropose(step, ProposalTopic.CLOCK.key())) {
             return;
         }
-        long term = step.log.leadership().term();
-        ReplicatedClock clock = step.log.clock();
+        long term = step.log().leadership().term();
+        ReplicatedClock clock = step.log().clock();
         long millis = clock.estimate(cluster, step.now);
         boolean old = step.now.since(clock.at()).compareTo(REFRESH) >= 0;
         if (millis >= next.getAsLong() || clock.term() != term || old) {
-            step.log = step.log.with(clock.proposedIn(term));
+            step.setClock(clock.proposedIn(term));
             Proposals.propose(step, ProposalTopic.CLOCK.key(), new Command.AdvanceClock(millis));
         }
     }

@@ -18,7 +18,7 @@ public final class Containment {
 
     /** Runs a periodic task of the node, unless it has just failed. */
     public static void task(StepContext step, String task, Consumer<StepContext> work) {
-        if (!step.defects.backsOff(task, step.now)) {
+        if (!step.defects().backsOff(task, step.now)) {
             boolean _ = run(step, Defect.Scope.NODE, 0, task, () -> work.accept(step));
         }
     }
@@ -43,16 +43,16 @@ public final class Containment {
                 defect.id(),
                 defect.task(),
                 defect.error());
-        step.dirty = true;
+        step.markDirty();
     }
 
     /** Records an exception that the shell caught while it performed an effect. */
     public static void effectFailed(StepContext step, String effect, String error) {
         var defect = new Defect(Defect.Scope.NODE, 0, effect, error, new TreeSet<>());
-        if (!step.defects.contains(defect)) {
+        if (!step.defects().contains(defect)) {
             logDefect(step, defect);
         }
-        step.defects = step.defects.with(defect, step.now);
+        step.setDefects(step.defects().with(defect, step.now));
     }
 
     private static boolean run(StepContext step, Defect.Scope scope, int id, String task, Runnable work) {
@@ -63,10 +63,10 @@ public final class Containment {
         } catch (RuntimeException e) {
             step.rollBack(before);
             Defect defect = Defect.of(scope, id, task, e);
-            if (!step.defects.contains(defect)) {
+            if (!step.defects().contains(defect)) {
                 logDefect(step, defect);
             }
-            step.defects = step.defects.with(defect, step.now);
+            step.setDefects(step.defects().with(defect, step.now));
             return false;
         }
     }

@@ -45,7 +45,7 @@ public final class Hubs {
 
     /** Returns the hubs in a step. */
     public static Hubs of(StepContext step) {
-        return of(step.settings, step.log.cluster());
+        return of(step.settings(), step.log().cluster());
     }
 
     public boolean contains(NodeId node) {

@@ -56,17 +56,17 @@ public final class AddressConflicts {
     static SortedMap<IpAddress, String> watched(
             StepContext step, SwitchIntent verified, SortedMap<IpAddress, String> ownedVips) {
         SortedMap<IpAddress, String> watched = new TreeMap<>(ownedVips);
-        if (step.log.cluster().featureLevel() < LINKS_LEVEL) {
+        if (step.log().cluster().featureLevel() < LINKS_LEVEL) {
             return watched;
         }
         verified.segments()
                 .forEach((name, port) -> Optional.ofNullable(
-                                step.settings.segments().get(name))
+                                step.settings().segments().get(name))
                         .ifPresent(link ->
                                 port.gateways().forEach(address -> watched.put(address, link.interfaceName()))));
-        String uplink = step.settings.uplink().interfaceName();
-        Model model = step.log.cluster().model();
-        step.network.view().filter(_ -> step.settings.bgp()).ifPresent(view -> {
+        String uplink = step.settings().uplink().interfaceName();
+        Model model = step.log().cluster().model();
+        step.network().view().filter(_ -> step.settings().bgp()).ifPresent(view -> {
             List<InterfacePrefix> networks = view.hostRoutes().networks(uplink);
             verified.listeners().stream()
                     .map(SwitchIntent.ServedListener::vip)
@@ -82,7 +82,7 @@ public final class AddressConflicts {
         for (NeighbourUpdate update : updates) {
             if (update.origin() == NeighbourUpdate.Origin.NETWORK
                     && update.interfaceName()
-                            .equals(step.gateways.vips().watched().get(update.address()))
+                            .equals(step.gateways().vips().watched().get(update.address()))
                     && !mayBeNode(step, update)) {
                 onForeignResponse(step, update);
             }
@@ -91,20 +91,21 @@ public final class AddressConflicts {
 
     /** Every node answers for a VIP that BGP announces, so a response proves nothing while a node's MAC address is unknown. */
     private static boolean mayBeNode(StepContext step, NeighbourUpdate update) {
-        Model model = step.log.cluster().model();
-        return NodeMacs.of(step.log.cluster(), step.gossip, step.network.view()).anyMatch(update.mac()::equals)
+        Model model = step.log().cluster().model();
+        return NodeMacs.of(step.log().cluster(), step.gossip(), step.network().view())
+                        .anyMatch(update.mac()::equals)
                 || (model.segmentOf(update.address()).isEmpty()
-                        && step.settings.nodes().stream()
-                                .filter(node -> !node.equals(step.settings.self()))
+                        && step.settings().nodes().stream()
+                                .filter(node -> !node.equals(step.settings().self()))
                                 .anyMatch(node -> Optional.ofNullable(
-                                                step.gossip.peers().get(node))
+                                                step.gossip().peers().get(node))
                                         .flatMap(PeerRecord::report)
                                         .flatMap(report -> report.gateways().uplinkMac())
                                         .isEmpty()));
     }
 
     private static void onForeignResponse(StepContext step, NeighbourUpdate update) {
-        VipOwnerState state = step.gateways.vips();
+        VipOwnerState state = step.gateways().vips();
         SortedMap<VipConflict, Long> conflicts = new TreeMap<>(state.conflictRounds());
         List<VipConflict> ofVip = conflicts.keySet().stream()
                 .filter(conflict -> conflict.vip().equals(update.address()))
@@ -120,10 +121,10 @@ public final class AddressConflicts {
         // Looked up once per round, because the host may have become a member since.
         var conflict = new VipConflict(update.address(), update.mac(), member(step, update));
         conflicts.put(conflict, state.round());
-        step.gateways = step.gateways.withVips(state.withConflicts(conflicts));
+        step.setOwnedVips(state.withConflicts(conflicts));
         if (!known.equals(Optional.of(conflict))) {
             String member = conflict.member().isEmpty() ? "none" : conflict.member();
-            if (step.log.cluster().model().hasVip(conflict.vip())) {
+            if (step.log().cluster().model().hasVip(conflict.vip())) {
                 step.logEvent(
                         Severity.WARNING,
                         "vip-conflict",
@@ -140,19 +141,19 @@ public final class AddressConflicts {
                         conflict.mac(),
                         member);
             }
-            step.dirty = true;
+            step.markDirty();
         }
     }
 
     /** Returns the name of a member with the host's MAC address, preferring the VIP's own pools; empty if none. */
     private static String member(StepContext step, NeighbourUpdate update) {
-        Model model = step.log.cluster().model();
+        Model model = step.log().cluster().model();
         return Stream.concat(
                         model.listenersOn(update.address()).stream()
                                 .flatMap(listener -> model.membersOf(listener.poolId()).stream()),
                         model.members().values().stream())
                 .filter(member -> !member.retired()
-                        && step.neighbours
+                        && step.neighbours()
                                 .mac(update.interfaceName(), member.key().address())
                                 .equals(Optional.of(update.mac())))
                 .findFirst()
@@ -161,7 +162,7 @@ public final class AddressConflicts {
     }
 
     public static void tick(StepContext step) {
-        VipOwnerState state = step.gateways.vips();
+        VipOwnerState state = step.gateways().vips();
         if (state.watched().isEmpty() || !step.now.reached(state.nextPoll())) {
             return;
         }
@@ -181,7 +182,7 @@ public final class AddressConflicts {
             step.emit(new NodeEffect.ResolveNeighbours(requests));
         }
         boolean finished = batch.size() < BATCH;
-        step.gateways = step.gateways.withVips(state.with()
+        step.setOwnedVips(state.with()
                 .polled(
                         finished
                                 ? Optional.empty()
@@ -195,7 +196,7 @@ public final class AddressConflicts {
         state.conflictRounds().forEach((conflict, round) -> {
             if (state.round() - round < SILENT_ROUNDS) {
                 conflicts.put(conflict, round);
-            } else if (!step.log.cluster().model().hasVip(conflict.vip())) {
+            } else if (!step.log().cluster().model().hasVip(conflict.vip())) {
                 step.logEvent(
                         Severity.INFO,
                         "address-conflict-ended",
@@ -212,7 +213,7 @@ public final class AddressConflicts {
             }
         });
         boolean ended = conflicts.size() < state.conflictRounds().size();
-        step.dirty |= ended;
+        step.markDirtyIf(ended);
         return state.withConflicts(conflicts)
                 .with()
                 .conflictEndedAt(ended ? Optional.of(step.now) : state.conflictEndedAt())

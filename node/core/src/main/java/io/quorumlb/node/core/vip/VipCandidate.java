@@ -32,7 +32,7 @@ record VipCandidate(Optional<NodeFailure> failure, boolean gone, boolean heard, 
     /** Rates every node of the cluster. */
     static SortedMap<NodeId, VipCandidate> all(StepContext step) {
         SortedMap<NodeId, VipCandidate> candidates = new TreeMap<>();
-        for (NodeId node : step.settings.nodes()) {
+        for (NodeId node : step.settings().nodes()) {
             candidates.put(
                     node,
                     new VipCandidate(
@@ -46,9 +46,9 @@ record VipCandidate(Optional<NodeFailure> failure, boolean gone, boolean heard, 
 
     /** Returns the node entry of a gossip record, which keeps its identity until the report changes. */
     private static Optional<NodeReport> publishedReport(StepContext step, NodeId node) {
-        Optional<VersionedRecord> record = node.equals(step.settings.self())
-                ? Optional.of(step.gossip.own().content())
-                : Optional.ofNullable(step.gossip.peers().get(node)).map(PeerRecord::content);
+        Optional<VersionedRecord> record = node.equals(step.settings().self())
+                ? Optional.of(step.gossip().own().content())
+                : Optional.ofNullable(step.gossip().peers().get(node)).map(PeerRecord::content);
         return record.flatMap(content -> content.entries().get(EntryKey.node()))
                 .flatMap(entry -> entry.content() instanceof EntryContent.OfNode(NodeReport report)
                         ? Optional.of(report)

@@ -55,13 +55,13 @@ public final class VipFailover {
 
     private VipFailover(StepContext step) {
         this.step = step;
-        this.cluster = step.log.cluster();
+        this.cluster = step.log().cluster();
         this.candidates = VipCandidate.all(step);
     }
 
     public static void tick(StepContext step) {
-        VipFailoverState state = step.gateways.vipFailover();
-        if (!Proposals.leads(step) || step.log.cluster().featureLevel() < Ownership.SINCE) {
+        VipFailoverState state = step.gateways().vipFailover();
+        if (!Proposals.leads(step) || step.log().cluster().featureLevel() < Ownership.SINCE) {
             if (!state.unanswered().isEmpty() || state.proposedFrom().isPresent()) {
                 update(step, VipFailoverState.initial(step.now));
             }
@@ -73,11 +73,11 @@ public final class VipFailover {
                 || NodeRatings.dependOnTime(step)) {
             update(step, state.withNextCheck(state.nextCheck().request()));
         }
-        if (!step.gateways.vipFailover().nextCheck().isDue(step.now)) {
+        if (!step.gateways().vipFailover().nextCheck().isDue(step.now)) {
             return;
         }
         update(step, state.withNextCheck(new CheckTimer(step.now.plus(PERIOD), false)));
-        if (!state.proposedFrom().equals(Optional.of(step.log.cluster().ownership()))) {
+        if (!state.proposedFrom().equals(Optional.of(step.log().cluster().ownership()))) {
             // A committed change allows the next proposal at once.
             Proposals.release(step, KEY);
         }
@@ -89,7 +89,7 @@ public final class VipFailover {
 
     private void check() {
         DecisionInputs inputs = inputs();
-        VipFailoverState before = step.gateways.vipFailover();
+        VipFailoverState before = step.gateways().vipFailover();
         if (before.unanswered().isEmpty() && inputs.isSameAs(before.plannedInputs())) {
             return;
         }
@@ -106,7 +106,7 @@ public final class VipFailover {
     }
 
     private DecisionInputs inputs() {
-        List<Object> inputs = new ArrayList<>(List.of(step.settings, cluster));
+        List<Object> inputs = new ArrayList<>(List.of(step.settings(), cluster));
         candidates
                 .values()
                 .forEach(node ->
@@ -165,7 +165,7 @@ public final class VipFailover {
         }
         // A new owner gets the full time.
         Unanswered timer = Optional.ofNullable(
-                        step.gateways.vipFailover().unanswered().get(vip))
+                        step.gateways().vipFailover().unanswered().get(vip))
                 .filter(running -> running.revision() == owner.revision())
                 .orElseGet(() -> new Unanswered(owner.revision(), step.now));
         timers.put(vip, timer);
@@ -194,6 +194,6 @@ public final class VipFailover {
     }
 
     private static void update(StepContext step, VipFailoverState state) {
-        step.gateways = step.gateways.withVipFailover(state);
+        step.setVipFailover(state);
     }
 }

@@ -24,20 +24,21 @@ public final class VipVerification {
     private VipVerification() {}
 
     public static void tick(StepContext step) {
-        VipOwnerState before = step.gateways.vips();
-        if (!step.log.caughtUp() || step.datapath.snapshot().isEmpty()) {
+        VipOwnerState before = step.gateways().vips();
+        if (!step.log().caughtUp() || step.datapath().snapshot().isEmpty()) {
             if (!before.verifiedInputs().equals(DecisionInputs.NOTHING)) {
-                step.gateways = step.gateways.withVips(VipOwnerState.initial(step.now));
-                step.dirty |= !before.report().equals(VipReport.NONE);
+                step.setOwnedVips(VipOwnerState.initial(step.now));
+                step.markDirtyIf(!before.report().equals(VipReport.NONE));
             }
             return;
         }
-        step.datapath.verified().ifPresent(verified -> {
-            var inputs = DecisionInputs.of(step.log.cluster(), verified, step.network.view());
+        step.datapath().verified().ifPresent(verified -> {
+            var inputs = DecisionInputs.of(
+                    step.log().cluster(), verified, step.network().view());
             if (!inputs.isSameAs(before.verifiedInputs())) {
                 VipOwnerState after = verify(step, verified);
-                step.gateways = step.gateways.withVips(after.withVerifiedInputs(inputs));
-                step.dirty |= !after.report().equals(before.report());
+                step.setOwnedVips(after.withVerifiedInputs(inputs));
+                step.markDirtyIf(!after.report().equals(before.report()));
                 if (after.report().verifiedRevision() > before.report().verifiedRevision()) {
                     VipClaims.onOwnershipVerified(step, before.report().verifiedRevision());
                 }
@@ -47,18 +48,18 @@ public final class VipVerification {
 
     /** A switch that was verified for an earlier ownership reports that revision, because under steady changes it never has the latest. */
     private static VipOwnerState verify(StepContext step, SwitchIntent verified) {
-        ClusterState cluster = step.log.cluster();
+        ClusterState cluster = step.log().cluster();
         SortedMap<IpAddress, String> answered = new TreeMap<>();
         SortedSet<IpAddress> withdrawn = new TreeSet<>();
         SortedSet<IpAddress> yielded = new TreeSet<>();
-        VipOwnerState before = step.gateways.vips();
+        VipOwnerState before = step.gateways().vips();
         long newest = before.report().verifiedRevision();
         long limit = Long.MAX_VALUE;
         for (var entry : cluster.vipOwners().entrySet()) {
             IpAddress vip = entry.getKey();
             String segment = cluster.model().segmentOf(vip).map(Segment::name).orElse("");
-            Attachment attachment = step.settings.segments().get(segment);
-            boolean own = entry.getValue().node().equals(step.settings.self());
+            Attachment attachment = step.settings().segments().get(segment);
+            boolean own = entry.getValue().node().equals(step.settings().self());
             if (attachment == null) {
                 if (own) {
                     withdrawn.add(vip);

@@ -50,9 +50,9 @@ public final class StatusEvents {
     private StatusEvents() {}
 
     public static void tick(StepContext step) {
-        WebhookTasks tasks = step.leaderTasks.webhooks();
+        WebhookTasks tasks = step.leaderTasks().webhooks();
         if (canObserve(step) && step.now.reached(tasks.observeAt())) {
-            step.leaderTasks = step.leaderTasks.withWebhooks(tasks.withObserveAt(step.now.plus(OBSERVATION_TIMEOUT)));
+            step.setStatusObservation(step.now.plus(OBSERVATION_TIMEOUT), tasks.unconfirmed());
             step.emit(new NodeEffect.ObserveStatus(step.state()));
         }
     }
@@ -60,8 +60,8 @@ public final class StatusEvents {
     /** A leader that receives no gossip from a majority would report its own isolation as their failure. */
     private static boolean canObserve(StepContext step) {
         return WebhookDelivery.isResponsible(step)
-                && step.leaderTasks.noGossipQuorumSince().isEmpty()
-                && step.now.reached(step.log.leadershipSince().plus(LEADER_SETTLES));
+                && step.leaderTasks().noGossipQuorumSince().isEmpty()
+                && step.now.reached(step.log().leadershipSince().plus(LEADER_SETTLES));
     }
 
     /** Compares the current status with the recorded one. The shell calls this outside the event loop. */
@@ -110,7 +110,7 @@ public final class StatusEvents {
     }
 
     public static void onObserved(StepContext step, List<WebhookEvent> changes) {
-        WebhookTasks tasks = step.leaderTasks.webhooks();
+        WebhookTasks tasks = step.leaderTasks().webhooks();
         List<WebhookEvent> confirmed = new ArrayList<>();
         SortedSet<String> unconfirmed = new TreeSet<>();
         if (canObserve(step)) {
@@ -125,9 +125,8 @@ public final class StatusEvents {
         Duration period = Collections.max(List.of(
                 PERIOD_MIN,
                 PERIOD_PER_MEMBER.multipliedBy(
-                        step.log.cluster().model().members().size())));
-        step.leaderTasks =
-                step.leaderTasks.withWebhooks(new WebhookTasks(tasks.attempts(), step.now.plus(period), unconfirmed));
+                        step.log().cluster().model().members().size())));
+        step.setStatusObservation(step.now.plus(period), unconfirmed);
         if (!confirmed.isEmpty()) {
             Proposals.propose(
                     step,

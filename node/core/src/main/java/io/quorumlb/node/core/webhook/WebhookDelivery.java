@@ -30,17 +30,17 @@ public final class WebhookDelivery {
 
     public static void tick(StepContext step) {
         if (isResponsible(step)) {
-            step.log.cluster().webhooks().queues().values().forEach(queue -> advance(step, queue));
+            step.log().cluster().webhooks().queues().values().forEach(queue -> advance(step, queue));
         }
     }
 
     /** Returns true if there are webhooks and this node serves them. */
     static boolean isResponsible(StepContext step) {
-        return !step.log.cluster().webhooks().isEmpty() && Proposals.leads(step);
+        return !step.log().cluster().webhooks().isEmpty() && Proposals.leads(step);
     }
 
     private static void advance(StepContext step, WebhookQueue queue) {
-        Attempt last = step.leaderTasks.webhooks().attempts().get(queue.stream());
+        Attempt last = step.leaderTasks().webhooks().attempts().get(queue.stream());
         if (queue.head().isEmpty() || queue.webhook().paused() || last instanceof Attempt.Sending) {
             return;
         }
@@ -55,7 +55,7 @@ public final class WebhookDelivery {
         }
         put(step, queue.stream(), new Attempt.Sending());
         step.emit(new NodeEffect.SendWebhook(
-                step.settings.clusterId(),
+                step.settings().clusterId(),
                 queue.webhook(),
                 queue.stream(),
                 queue.version(),
@@ -90,14 +90,14 @@ public final class WebhookDelivery {
 
     /** Stores an attempt, and forgets those of deleted webhooks. */
     private static void put(StepContext step, long stream, Attempt attempt) {
-        WebhookTasks tasks = step.leaderTasks.webhooks();
+        WebhookTasks tasks = step.leaderTasks().webhooks();
         var attempts = new TreeMap<>(tasks.attempts());
         attempts.put(stream, attempt);
         attempts.keySet()
-                .retainAll(step.log.cluster().webhooks().queues().values().stream()
+                .retainAll(step.log().cluster().webhooks().queues().values().stream()
                         .map(WebhookQueue::stream)
                         .toList());
-        step.leaderTasks = step.leaderTasks.withWebhooks(tasks.withAttempts(attempts));
+        step.setWebhookAttempts(attempts);
     }
 
     /** Logs the first failure, the first loss and the recovery of each outage. */

@@ -172,7 +172,7 @@ final class GossipCluster {
 
     private void step(Node node) {
         StepContext step = new StepContext(node.state, node.now());
-        step.log = step.log.with(0, log.state());
+        step.setLog(step.log().with(0, log.state()));
         GossipExchange.detectStall(step);
         List<Mail> arrived = node.inbox.stream()
                 .filter(mail -> mail.at().compareTo(time) <= 0)
@@ -218,8 +218,9 @@ final class GossipCluster {
         log.state().model().members().values().stream()
                 .filter(member -> !member.retired())
                 .forEach(member -> present.add(member.id()));
-        for (int member : List.copyOf(step.probes.keySet())) {
-            step.probes = present.contains(member) ? step.probes : step.probes.without(member);
+        for (int member : List.copyOf(step.probes().keySet())) {
+            step.setProbes(
+                    present.contains(member) ? step.probes() : step.probes().without(member));
         }
         for (int member : present) {
             Duration due =
@@ -230,7 +231,7 @@ final class GossipCluster {
             Health before = node.truth.getOrDefault(member, Health.DOWN);
             Health health =
                     flipping && random.nextInt(20) == 0 ? before == Health.UP ? Health.DOWN : Health.UP : before;
-            step.dirty |= health != before;
+            step.markDirtyIf(health != before);
             node.truth.put(member, health);
             node.nextProbe.put(
                     member, time.plus(step.state().monitor(member).orElseThrow().interval()));

@@ -194,7 +194,7 @@ class GossipExchangeTest {
                 own.scannedAt(),
                 own.heartbeat());
         StepContext step = new StepContext(state, n1.now());
-        step.gossip = step.gossip.published(crowded, n1.now());
+        step.setGossip(step.gossip().published(crowded, n1.now()));
         GossipExchange.tick(step);
         VersionedRecord next = step.finish().state().gossip().own().content();
         assertEquals(6, next.incarnation());

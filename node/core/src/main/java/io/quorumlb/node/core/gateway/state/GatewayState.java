@@ -64,10 +64,10 @@ public record GatewayState(
         return initial(now);
     }
 
-    public GatewayState withStability(SortedMap<NodeId, NodeStability> other, CheckTimer next) {
-        return with().stability(other.equals(stability) ? stability : other)
-                .nextCheck(next)
-                .build();
+    /** Replaces the stability, but keeps the identity of an equal map. */
+    @Override
+    public GatewayState withStability(SortedMap<NodeId, NodeStability> other) {
+        return other.equals(stability) ? this : with().stability(other).build();
     }
 
     /** Clears the advertisements, because this node's gateways are unknown. */

@@ -6,6 +6,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.node.core.install.state.SwitchComparison.Attempt;
 import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.flow.FlowDifference;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
@@ -14,6 +15,7 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
@@ -178,6 +180,11 @@ public record SwitchState(
             return this;
         }
         return with().built(tables).serving(pools).build();
+    }
+
+    /** Replaces the pools whose slot table cannot be built. */
+    public SwitchState withUnbuilt(SortedMap<Integer, Defect> pools) {
+        return withQuarantine(quarantine.withUnbuilt(pools));
     }
 
     public SwitchState changing(Attempt change, Optional<SortedSet<Integer>> left) {

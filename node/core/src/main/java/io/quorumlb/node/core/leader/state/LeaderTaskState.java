@@ -13,14 +13,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The timers and observations of the leader's tasks, except planning.
+ * The timers and observations of the leader's tasks, except planning. Each component belongs to one task.
  *
  * @param noGossipQuorumSince the time since which the leader lacks fresh records from a majority; empty if it has them
  *     or does not lead
  * @param nextTransferAt the earliest time of the next leadership transfer
  * @param noneServingSince the time since which no node in service announces; empty while one does
  * @param nextFeatureLevelCheck the next check for a higher feature level
- * @param nextHandoverCheck the next check of connection handovers and pool upgrades
+ * @param nextUpgradeCheck the next check of pool upgrades
+ * @param nextHandoverCheck the next check of connection handovers
  * @param dnsNames the state of the pools' DNS names, by pool ID
  * @param learningSince the handover revisions that this leader has seen during UDP learning, with the time
  * @param webhooks the deliveries and observations for webhooks
@@ -35,6 +36,7 @@ public record LeaderTaskState(
         MonotonicTime nextTransferAt,
         Optional<MonotonicTime> noneServingSince,
         MonotonicTime nextFeatureLevelCheck,
+        MonotonicTime nextUpgradeCheck,
         MonotonicTime nextHandoverCheck,
         IdMap<NameWatch> dnsNames,
         SortedMap<Long, MonotonicTime> learningSince,
@@ -64,6 +66,7 @@ public record LeaderTaskState(
                 Optional.empty(),
                 now,
                 now,
+                now,
                 IdMap.empty(),
                 new TreeMap<>(),
                 WebhookTasks.initial(now),
@@ -82,12 +85,6 @@ public record LeaderTaskState(
                 .webhooks(webhooks.withUnconfirmed(new TreeSet<>()))
                 .leaderless(new TreeMap<>())
                 .steppedDownFor(left)
-                .build();
-    }
-
-    public LeaderTaskState transferred(MonotonicTime again) {
-        return with().noGossipQuorumSince(Optional.empty())
-                .nextTransferAt(again)
                 .build();
     }
 }
