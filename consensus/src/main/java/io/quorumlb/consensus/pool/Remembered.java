@@ -1,8 +1,8 @@
 package io.quorumlb.consensus.pool;
 
 /**
- * The connections from before a change that every switch tracks by now. Within this class of connections, an untracked
- * one follows its slot.
+ * The connections that follow their slots in a handover, instead of staying with their members. Only stored generations
+ * of feature level 1 have {@link #EVERYTHING}.
  */
 public enum Remembered {
     NOTHING,

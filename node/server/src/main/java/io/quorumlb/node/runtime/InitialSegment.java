@@ -42,7 +42,7 @@ public final class InitialSegment implements AutoCloseable {
     private static final String FILE = "initial-segment.json";
     private static final int RETRY_MILLIS = 250;
 
-    /** Segments have routers from this level on. The leader commits it when all nodes have started. */
+    /** Segments have routers from this level on. */
     private static final int FEATURE_LEVEL = 2;
 
     private final Thread thread;

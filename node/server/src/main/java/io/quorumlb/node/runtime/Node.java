@@ -384,8 +384,7 @@ public final class Node {
                 () -> configuration.dataplane().datapathType() == DatapathType.SYSTEM
                         && KernelDatapath.lacksUpcallHandlers(),
                 () -> DataplaneCheck.differences(configuration, BridgeTypes.read(bridge)),
-                () -> ZoneConflicts.find(
-                        bridge, configuration.dataplane(), controller.state().cluster()),
+                () -> ZoneConflicts.find(bridge, configuration.dataplane()),
                 reconciler::zoneTimeoutError,
                 certificates::get,
                 access::rejectedPeers,

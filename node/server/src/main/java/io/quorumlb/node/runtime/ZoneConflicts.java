@@ -1,6 +1,5 @@
 package io.quorumlb.node.runtime;
 
-import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.install.OvsBridge;
@@ -21,12 +20,10 @@ final class ZoneConflicts {
      *
      * @throws IOException if the switch's database does not respond
      */
-    static List<String> find(OvsBridge bridge, NodeConfiguration.Dataplane dataplane, ClusterState cluster)
-            throws IOException {
+    static List<String> find(OvsBridge bridge, NodeConfiguration.Dataplane dataplane) throws IOException {
         ConntrackZones ownZones = dataplane.conntrackZones();
-        // Without a range, only a release of feature level 1 has used the low zones, which OVN uses too.
+        // Without a range, the node uses only the highest zones.
         ConntrackZones used = ownZones instanceof ConntrackZones.ByPoolId
-                        && cluster.handovers().tag() != 0
                 ? new ConntrackZones.Range(ConntrackZones.ZONE_MAX - TOP_ZONES + 1, ConntrackZones.ZONE_MAX)
                 : ownZones;
         List<String> conflicts = new ArrayList<>();

@@ -2,9 +2,6 @@ package io.quorumlb.node.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlb.consensus.machine.StateMachine;
-import io.quorumlb.consensus.machine.command.Command;
-import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
@@ -27,13 +24,10 @@ class ZoneConflictsTest {
     @TempDir
     Path directory = Path.of("");
 
-    private ClusterState cluster = ClusterState.empty();
-
     private List<String> conflicts(DatapathType datapath, ConntrackZones zones) throws IOException {
         return ZoneConflicts.find(
                 new OvsBridge(directory, PrivateSwitch.BRIDGE, LIMIT, LIMIT),
-                new NodeConfiguration.Dataplane(datapath, PortType.AF_PACKET, zones),
-                cluster);
+                new NodeConfiguration.Dataplane(datapath, PortType.AF_PACKET, zones));
     }
 
     @Test
@@ -50,13 +44,11 @@ class ZoneConflictsTest {
                     "external_ids:ct-zone-range=\"1-9999\"",
                     "external_ids:other=40001");
             assertEquals(
-                    List.of("bridge br-int uses 2 of this node's conntrack zones 1-65535 (lowest 1, highest 12)"),
-                    conflicts(DatapathType.SYSTEM, new ConntrackZones.ByPoolId()));
+                    List.of("bridge br-int uses 2 of this node's conntrack zones 1-100 (lowest 1, highest 12)"),
+                    conflicts(DatapathType.SYSTEM, new ConntrackZones.Range(1, 100)));
             assertEquals(List.of(), conflicts(DatapathType.SYSTEM, new ConntrackZones.Range(40_000, 59_999)));
-            assertEquals(List.of(), conflicts(DatapathType.NETDEV, new ConntrackZones.ByPoolId()));
+            assertEquals(List.of(), conflicts(DatapathType.NETDEV, new ConntrackZones.Range(1, 100)));
 
-            cluster =
-                    StateMachine.apply(cluster, new Command.SetConnectionTag(7)).state();
             assertEquals(List.of(), conflicts(DatapathType.SYSTEM, new ConntrackZones.ByPoolId()));
             ovs.vsctl("--no-wait", "set", "bridge", "br-int", "external_ids:ct-zone-vm2=65472");
             assertEquals(

@@ -3,7 +3,6 @@ package io.quorumlb.node.core.health;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.plan.RetentionRules;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.node.core.forwarding.SwitchIntents;
 import io.quorumlb.node.core.install.state.BuiltTable;
@@ -17,13 +16,11 @@ final class DeletedMemberProbes {
     /** Returns them by ID, as retired members. The configuration may no longer have them. */
     static IdMap<Member> members(StepContext step) {
         IdMap<Member> members = IdMap.empty();
-        if (step.log().cluster().featureLevel() >= RetentionRules.LEVEL) {
-            for (BuiltTable table :
-                    BuiltTable.WITH_DELETED.values(step.datapath().built())) {
-                for (TableMember deleted : table.deleted().values()) {
-                    Optional<Member> member = member(step, table.generation().poolId(), deleted);
-                    members = member.isPresent() ? members.with(deleted.id(), member.get()) : members;
-                }
+
+        for (BuiltTable table : BuiltTable.WITH_DELETED.values(step.datapath().built())) {
+            for (TableMember deleted : table.deleted().values()) {
+                Optional<Member> member = member(step, table.generation().poolId(), deleted);
+                members = member.isPresent() ? members.with(deleted.id(), member.get()) : members;
             }
         }
         return members;
