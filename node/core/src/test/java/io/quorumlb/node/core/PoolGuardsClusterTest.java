@@ -20,7 +20,9 @@ import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.node.core.leader.HealthHistory;
 import io.quorumlb.node.core.query.GenerationVerifications;
+import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.Observations;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeState;
 import java.time.Duration;
@@ -61,6 +63,13 @@ class PoolGuardsClusterTest {
         cluster.log.operator(Command.setPoolGuards("web", guards));
     }
 
+    private List<String> heldChangeFindings() {
+        return StateFindings.of(leader.state(), cluster.now()).stream()
+                .filter(finding -> finding.code() == FindingCode.CHANGE_HELD)
+                .map(finding -> finding.subject().object())
+                .toList();
+    }
+
     private void elect(NodeId node) {
         cluster.log.elect(node);
     }
@@ -82,7 +91,8 @@ class PoolGuardsClusterTest {
         cluster.run(Duration.ofMinutes(1));
         assertEquals(before, cluster.generation());
         assertEquals(List.of("mass-failure-held"), holds(ClusterFixture.N1));
-        assertEquals(List.of(), holds(ClusterFixture.N3), "who does not lead holds nothing");
+        assertEquals(List.of(), holds(ClusterFixture.N3), "only the leader holds changes");
+        assertEquals(List.of("pool/web"), heldChangeFindings());
         assertEquals(
                 1,
                 leader.wanted(NodeEffect.LogEvent.class).stream()
@@ -95,6 +105,7 @@ class PoolGuardsClusterTest {
         assertEquals(before, cluster.generation());
         assertEquals(List.of(), holds(ClusterFixture.N1));
         assertEquals(1, leader.said("mass-failure-held has ended").size());
+        assertEquals(List.of(), heldChangeFindings());
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.quorumlb.node.core.query;
 
+import io.quorumlb.consensus.model.IdFilter;
+import io.quorumlb.consensus.model.IdMap;
+import io.quorumlb.consensus.plan.Hold;
 import io.quorumlb.node.core.report.PoolReports;
 import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
@@ -11,10 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Derives findings from the reasons for which the status shows this node as not converged. */
+/** Derives findings from what the status shows about this node's tables: why they are not converged, and held changes. */
 final class ConvergenceFindings {
     /** A fault of the node affects all its pools alike, so a few of them are enough. */
     private static final int POOLS_MAX = 8;
+
+    private static final IdFilter<PoolReport> HELD =
+            new IdFilter<>(report -> !report.holds().isEmpty());
 
     private ConvergenceFindings() {}
 
@@ -27,8 +33,15 @@ final class ConvergenceFindings {
                 .describeGap()
                 .ifPresent(gap ->
                         found.add(Condition.ofNode(self, FindingCode.CONNECTION_TABLE_INCOMPLETE, "the node " + gap)));
-        PoolReport.UNCONVERGED.values(PoolReports.of(state, now)).stream()
+        IdMap<PoolReport> reports = PoolReports.of(state, now);
+        PoolReport.UNCONVERGED.values(reports).stream()
                 .flatMap(report -> of(state, report).stream())
+                .limit(POOLS_MAX)
+                .forEach(found::add);
+        HELD.values(reports).stream()
+                .flatMap(report -> report.holds().stream()
+                        .filter(hold -> !hold.isTransient())
+                        .flatMap(hold -> heldChange(state, report, hold).stream()))
                 .limit(POOLS_MAX)
                 .forEach(found::add);
         return found;
@@ -45,6 +58,17 @@ final class ConvergenceFindings {
                                         code,
                                         "pool %s is %s: %s".formatted(pool.name(), report.state(), report.detail()))
                                 .about(Condition.Kind.POOL, pool.name())));
+    }
+
+    private static Optional<Condition> heldChange(NodeState state, PoolReport report, Hold hold) {
+        return state.cluster()
+                .model()
+                .pools()
+                .find(report.poolId())
+                .map(pool -> Condition.ofCluster(
+                                FindingCode.CHANGE_HELD,
+                                "pool %s: %s: %s".formatted(pool.name(), hold.code(), hold.detail()))
+                        .about(Condition.Kind.POOL, pool.name()));
     }
 
     private static Optional<FindingCode> code(InstallState state) {

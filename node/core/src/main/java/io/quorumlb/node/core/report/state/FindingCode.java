@@ -23,6 +23,12 @@ public enum FindingCode {
             "Run 'lbctl member list --pool POOL' to see which members are out, and 'lbctl member explain"
                     + " POOL/MEMBER' to see why. Meanwhile the listeners apply their empty-pool policy ('lbctl"
                     + " listener list')."),
+    CHANGE_HELD(
+            "change-held",
+            Severity.WARNING,
+            "A [guard](../configuration/pools.md#guards) holds back a change to a pool's table, or the pool is in panic"
+                    + " mode. Holds that end by themselves within seconds do not count.",
+            "Run 'lbctl pool plan POOL' to see the change and what releases it. Fix the cause, or override the guard."),
     SERVICE_DOWN(
             "service-down",
             Severity.ERROR,
