@@ -59,6 +59,7 @@ import io.quorumlb.proto.v1.NodeProbes;
 import io.quorumlb.proto.v1.NodeTrace;
 import io.quorumlb.proto.v1.ProbeAddressesResponse;
 import io.quorumlb.proto.v1.TracedPacket;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -174,6 +175,10 @@ final class StandaloneNode implements AutoCloseable {
     static StandaloneNode leading() throws IOException {
         StandaloneNode node = new StandaloneNode(List.of(N1), new TreeMap<>());
         node.inbox.deliver(new NodeEvent.LeadershipChanged(new Leadership.Leading(1)));
+        // Writes are validated against the node's own addresses.
+        Await.until(
+                "the node has read its network",
+                () -> node.watch.current().network().view().isPresent());
         return node;
     }
 
