@@ -15,12 +15,6 @@ public sealed interface ConntrackZones {
     /** The number of zones over which the userspace datapath spreads the connection table; a power of two. */
     int SHARDS = 32;
 
-    /** Returns the zone of a pool's TCP connections. */
-    int tcp(int poolId);
-
-    /** Returns the zone of a pool's UDP flows. It is separate because some flows are tracked beyond a handover. */
-    int udp(int poolId);
-
     /** Returns the zone of the connections to a shared member port that this node has announced to the others. */
     int announced();
 
@@ -81,22 +75,8 @@ public sealed interface ConntrackZones {
     /** Returns true if the node may use and flush the zone. */
     boolean contains(int zone);
 
-    /**
-     * The layout of a node without a configured range. It spans all zones, and so collides with OVN, which counts from
-     * 1 too. The zones of source NAT and of rate limits are also those of a few high pool IDs, whose entries have other
-     * keys.
-     */
-    record ByPoolId() implements ConntrackZones {
-        @Override
-        public int tcp(int poolId) {
-            return poolId;
-        }
-
-        @Override
-        public int udp(int poolId) {
-            return (poolId - 1 + ZONE_MAX / 2) % ZONE_MAX + 1;
-        }
-
+    /** The layout of a node without a configured range: the highest zones. */
+    record Unconfigured() implements ConntrackZones {
         @Override
         public int announced() {
             return ZONE_MAX - 2;
@@ -119,15 +99,13 @@ public sealed interface ConntrackZones {
     }
 
     /**
-     * A configured range: three zones for shared member ports, two for each pool ID, and at the end those of the
-     * connection table, rate limits and source NAT. IDs beyond the range wrap around, so two pools can share their zones.
+     * A configured range. It starts with the three zones of shared member ports, and ends with those of the connection
+     * table, rate limits and source NAT.
      *
      * @param first lowest zone, at least 1
      * @param last highest zone, at most 65535
      */
     record Range(int first, int last) implements ConntrackZones {
-        private static final int SHARED_PORT_ZONES = 3;
-        private static final int TRAILING_ZONES = 3 + 2 * SHARDS;
         private static final int SIZE_MIN = 100;
 
         /** Checks the bounds and the size. */
@@ -151,17 +129,6 @@ public sealed interface ConntrackZones {
             }
             int dash = text.indexOf('-');
             return new Range(Integer.parseInt(text.substring(0, dash)), Integer.parseInt(text.substring(dash + 1)));
-        }
-
-        @Override
-        public int tcp(int poolId) {
-            int pools = (last - first + 1 - SHARED_PORT_ZONES - TRAILING_ZONES) / 2;
-            return first + SHARED_PORT_ZONES + 2 * Math.floorMod(poolId - 1, pools);
-        }
-
-        @Override
-        public int udp(int poolId) {
-            return tcp(poolId) + 1;
         }
 
         @Override

@@ -82,7 +82,7 @@ public final class OvsDatapath implements Datapath {
      */
     public OvsDatapath(
             OvsBridge bridge, CookieOwner owner, SwitchWatcher watcher, Supplier<Optional<SwitchIntent>> intent) {
-        this(bridge, owner, new ConntrackZones.ByPoolId(), watcher, intent);
+        this(bridge, owner, new ConntrackZones.Unconfigured(), watcher, intent);
     }
 
     /**

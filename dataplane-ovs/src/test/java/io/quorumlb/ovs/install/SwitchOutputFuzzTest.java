@@ -50,7 +50,7 @@ class SwitchOutputFuzzTest extends FuzzTarget {
                 FuzzCase.ofText(
                                 "ct-get-limits",
                                 () -> List.of("default limit=0\nzone=65500,limit=32768,count=12\n"),
-                                output -> TrackedConnections.parse(new ConntrackZones.ByPoolId(), output))
+                                output -> TrackedConnections.parse(new ConntrackZones.Unconfigured(), output))
                         .checking(counts ->
                                 counts.usage().ifPresent(usage -> assertTrue(Double.isFinite(usage.fullest())))),
                 FuzzCase.ofText("dpif-show", () -> List.of(DATAPATHS), output -> BridgeTypes.parse(output, "br0"))

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node uses, limits and flushes only the conntrack zones of its range. */
 class ConntrackZonesTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final ConntrackZones UNCONFIGURED = new ConntrackZones.ByPoolId();
+    private static final ConntrackZones UNCONFIGURED = new ConntrackZones.Unconfigured();
     private static final ConntrackZones HIGH = ConntrackZones.Range.parse("40000-59999");
     private static final SwitchIntent STEADY = DualStackFixture.intent();
     private static final SwitchIntent DRAINING = PoolChanges.draining(STEADY);

@@ -105,7 +105,7 @@ final class RandomIntents {
                 hosts(UPLINK, List.of(1)),
                 pick(List.of(SlotFunction.values())),
                 pick(List.of(DatapathType.values())),
-                oneIn(2) ? new ConntrackZones.ByPoolId() : new ConntrackZones.Range(40_000, 59_999),
+                oneIn(2) ? new ConntrackZones.Unconfigured() : new ConntrackZones.Range(40_000, 59_999),
                 oneIn(2),
                 filters(),
                 some(listeners.stream().map(ServedListener::id).toList()),

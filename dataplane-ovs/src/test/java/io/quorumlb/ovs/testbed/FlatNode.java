@@ -94,7 +94,7 @@ public final class FlatNode implements AutoCloseable {
             datapath = new OvsDatapath(
                     bridge(),
                     new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
-                    new ConntrackZones.ByPoolId(),
+                    new ConntrackZones.Unconfigured(),
                     SwitchWatcher.none(),
                     () -> intent,
                     (zone, entriesMax) -> host.namespace().call(() -> KernelConntrack.read(zone, entriesMax)));

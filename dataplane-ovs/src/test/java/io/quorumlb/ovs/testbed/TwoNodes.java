@@ -273,7 +273,7 @@ public final class TwoNodes implements AutoCloseable {
         return DualStackLab.connected(new OvsDatapath(
                 bridge(node),
                 new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
-                new ConntrackZones.ByPoolId(),
+                new ConntrackZones.Unconfigured(),
                 SwitchWatcher.none(),
                 () -> Optional.of(intent),
                 (zone, entriesMax) -> hosts.get(node - 1).call(() -> KernelConntrack.read(zone, entriesMax))));

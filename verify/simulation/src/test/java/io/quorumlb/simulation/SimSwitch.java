@@ -223,7 +223,7 @@ final class SimSwitch {
 
     /** Returns the entries of the connection table. */
     List<StoredEntry> entries() {
-        var zones = new ConntrackZones.ByPoolId();
+        var zones = new ConntrackZones.Unconfigured();
         return zones.table(DatapathType.NETDEV).stream()
                 .flatMap(zone -> model.conntrack().entries(zone).stream())
                 .toList();

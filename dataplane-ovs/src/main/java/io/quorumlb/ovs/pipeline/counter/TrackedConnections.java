@@ -64,7 +64,7 @@ public record TrackedConnections(
 
     /** Creates the counts of a node without a configured zone range. */
     public TrackedConnections(SortedMap<Integer, Long> byZone) {
-        this(new ConntrackZones.ByPoolId(), byZone, Optional.empty(), Optional.empty());
+        this(new ConntrackZones.Unconfigured(), byZone, Optional.empty(), Optional.empty());
     }
 
     /** Parses the output of {@code dpctl/ct-get-limits}. */

@@ -97,7 +97,7 @@ public record SwitchIntent(
                 routers,
                 slotFunction,
                 datapath,
-                new ConntrackZones.ByPoolId(),
+                new ConntrackZones.Unconfigured(),
                 false,
                 SourceFilters.NONE,
                 new TreeSet<>(),

@@ -444,7 +444,7 @@ public class ReplyEntryPacketsTest {
 
     /** Returns the number of reply entries that do not expire within a few minutes. */
     private static long lastingReplyEntries(int node) {
-        String zone = "zone=" + new ConntrackZones.ByPoolId().established();
+        String zone = "zone=" + new ConntrackZones.Unconfigured().established();
         return Pattern.compile("timeout=(\\d+)")
                 .matcher(lab.ovs(node).appctl("dpctl/dump-conntrack", "-s", zone))
                 .results()

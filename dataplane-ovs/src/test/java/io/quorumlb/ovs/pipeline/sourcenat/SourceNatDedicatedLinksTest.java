@@ -130,7 +130,7 @@ class SourceNatDedicatedLinksTest {
     @Test
     void fullZoneDropsAndCountsNewConnections() throws DatapathException {
         IpAddress client = DualStackFixture.address(IpFamily.IPV4, DualStackLab.CLIENT_NETWORK, 1);
-        int zone = new ConntrackZones.ByPoolId().clientSide();
+        int zone = new ConntrackZones.Unconfigured().clientSide();
         assertTranslated(lab.router(), client, "udp", 1, 53, 5353);
         long connections = node.trackedConnections().sourceNat().orElseThrow();
         assertTrue(connections >= 4, "tracked " + connections);

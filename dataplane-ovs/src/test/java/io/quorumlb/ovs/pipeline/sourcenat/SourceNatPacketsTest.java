@@ -270,7 +270,8 @@ public class SourceNatPacketsTest {
         assertEquals(RESET, net.client().echo(kept, 100));
         assertEquals("member2 " + gateway(family, 1), flow(net.client(), vip, udpPort));
         assertEquals(FlatHost.OK, net.client().echo(later, 100));
-        assertEquals(1, entries(1, new ConntrackZones.ByPoolId().memberSide(), udpPort), "the old port is free again");
+        assertEquals(
+                1, entries(1, new ConntrackZones.Unconfigured().memberSide(), udpPort), "the old port is free again");
     }
 
     @Test

@@ -526,7 +526,7 @@ public class ConnectionTablePacketsTest {
                 .ovs()
                 .appctl(Stream.concat(
                                 Stream.of("dpctl/ct-set-limits"),
-                                new ConntrackZones.ByPoolId()
+                                new ConntrackZones.Unconfigured()
                                         .table(DatapathType.NETDEV).stream()
                                                 .map(zone -> "zone=%d,limit=%d".formatted(zone, limit)))
                         .toArray(String[]::new));

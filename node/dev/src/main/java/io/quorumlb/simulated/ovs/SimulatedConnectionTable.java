@@ -17,7 +17,7 @@ import java.util.List;
 
 /** The connection table of a simulated switch, in the default zones. Copies pass the installed flows. */
 final class SimulatedConnectionTable implements ConnectionTable {
-    private static final List<Integer> ZONES = new ConntrackZones.ByPoolId().table(DatapathType.NETDEV);
+    private static final List<Integer> ZONES = new ConntrackZones.Unconfigured().table(DatapathType.NETDEV);
     private static final MacAddress NO_ADDRESS = new MacAddress(0);
 
     /** Fails if the controller cannot reach the switch. */

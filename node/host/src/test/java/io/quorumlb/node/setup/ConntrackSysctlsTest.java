@@ -43,7 +43,7 @@ class ConntrackSysctlsTest {
                     IpAddress.parse("192.0.2.10"));
             try (var _ = NetworkReconciler.start(
                     settings,
-                    new ConntrackZones.ByPoolId(),
+                    new ConntrackZones.Unconfigured(),
                     () -> new ConntrackTimeouts(Duration.ofHours(3), Duration.ofSeconds(90)),
                     TreeSet::new)) {
                 assertEquals(-1, System.in.read());

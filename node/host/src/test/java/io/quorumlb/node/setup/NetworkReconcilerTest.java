@@ -53,7 +53,7 @@ class NetworkReconcilerTest {
                     IpAddress.parse("192.0.2.10"));
             assertTrue(new NetworkSetup(settings, System.err).apply() > 0);
             try (var _ = NetworkReconciler.start(
-                    settings, new ConntrackZones.ByPoolId(), () -> ConntrackTimeouts.NONE, TreeSet::new)) {
+                    settings, new ConntrackZones.Unconfigured(), () -> ConntrackTimeouts.NONE, TreeSet::new)) {
                 System.out.println("ready");
                 assertEquals(-1, System.in.read());
             }

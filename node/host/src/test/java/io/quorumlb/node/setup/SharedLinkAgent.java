@@ -101,7 +101,7 @@ final class SharedLinkAgent implements AutoCloseable {
             case "undo" -> Optional.of(setup.undo() == 0 ? "unchanged" : "changed");
             case "reconcile" -> {
                 NetworkReconciler.start(
-                                settings, new ConntrackZones.ByPoolId(), () -> ConntrackTimeouts.NONE, TreeSet::new)
+                                settings, new ConntrackZones.Unconfigured(), () -> ConntrackTimeouts.NONE, TreeSet::new)
                         .pollFaster();
                 yield Optional.empty();
             }

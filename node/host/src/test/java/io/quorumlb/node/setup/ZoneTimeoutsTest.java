@@ -175,7 +175,7 @@ class ZoneTimeoutsTest {
     void policiesMoveWithTheZoneRange() {
         require(600);
         long rows = zoneRows();
-        timeouts = new ZoneTimeouts(settings, new ConntrackZones.ByPoolId(), () -> required);
+        timeouts = new ZoneTimeouts(settings, new ConntrackZones.Unconfigured(), () -> required);
         require(600);
         assertEquals(rows, zoneRows());
         assertNewFlowLasts(60, ZONE);

@@ -71,7 +71,7 @@ record ConfigurationField<T>(String path, ValueType<T> type, Presence presence, 
             "dataplane.conntrackZones",
             ValueType.ZONES,
             "40000-59999",
-            "conntrack zones that this node may use; by default any, chosen by pool ID");
+            "conntrack zones that this node may use; by default the highest ones");
     static final ConfigurationField<String> UPLINK_LINK =
             optional("uplink.link", ValueType.NAME, "lan", "shared link that leads to clients and is a segment too");
     static final ConfigurationField<Ipv4Address> NEXT_HOP = optional(

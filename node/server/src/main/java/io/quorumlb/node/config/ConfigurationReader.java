@@ -108,7 +108,7 @@ final class ConfigurationReader {
                 new NodeConfiguration.Dataplane(
                         dataplane.get(DATAPATH_TYPE),
                         dataplane.get(PORT_TYPE),
-                        dataplane.find(CONNTRACK_ZONES).orElseGet(ConntrackZones.ByPoolId::new)),
+                        dataplane.find(CONNTRACK_ZONES).orElseGet(ConntrackZones.Unconfigured::new)),
                 new NodeConfiguration.Uplink(uplinkAttachment.orElseThrow(), nextHops),
                 segments,
                 links.links(),

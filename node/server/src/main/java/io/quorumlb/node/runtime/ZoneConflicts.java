@@ -23,7 +23,7 @@ final class ZoneConflicts {
     static List<String> find(OvsBridge bridge, NodeConfiguration.Dataplane dataplane) throws IOException {
         ConntrackZones ownZones = dataplane.conntrackZones();
         // Without a range, the node uses only the highest zones.
-        ConntrackZones used = ownZones instanceof ConntrackZones.ByPoolId
+        ConntrackZones used = ownZones instanceof ConntrackZones.Unconfigured
                 ? new ConntrackZones.Range(ConntrackZones.ZONE_MAX - TOP_ZONES + 1, ConntrackZones.ZONE_MAX)
                 : ownZones;
         List<String> conflicts = new ArrayList<>();

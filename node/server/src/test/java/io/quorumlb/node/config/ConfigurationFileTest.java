@@ -116,7 +116,8 @@ public class ConfigurationFileTest {
         assertEquals(Path.of("/var/lib/quorumlb"), configuration.data());
         assertEquals(new NodeConfiguration.Ovs("br-lb", Path.of("/run/openvswitch")), configuration.ovs());
         assertEquals(
-                new NodeConfiguration.Dataplane(DatapathType.NETDEV, PortType.AF_XDP, new ConntrackZones.ByPoolId()),
+                new NodeConfiguration.Dataplane(
+                        DatapathType.NETDEV, PortType.AF_XDP, new ConntrackZones.Unconfigured()),
                 configuration.dataplane());
         assertEquals(
                 List.of(IpPrefix.parse("10.99.0.0/24"), IpPrefix.parse("fd00:99::/64")), configuration.vipPrefixes());
@@ -150,7 +151,8 @@ public class ConfigurationFileTest {
 
         assertEquals(new NodeConfiguration.Ports(7401, 7402, 7400, 7403, 7480), configuration.ports());
         assertEquals(
-                new NodeConfiguration.Dataplane(DatapathType.NETDEV, PortType.AF_PACKET, new ConntrackZones.ByPoolId()),
+                new NodeConfiguration.Dataplane(
+                        DatapathType.NETDEV, PortType.AF_PACKET, new ConntrackZones.Unconfigured()),
                 configuration.dataplane());
         assertEquals(
                 new NodeConfiguration.Election(Duration.ofMillis(500), Duration.ofMillis(1000)),

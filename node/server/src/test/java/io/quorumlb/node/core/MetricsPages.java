@@ -54,8 +54,8 @@ final class MetricsPages {
     Supplier<String> of(SimCluster cluster, NodeId id, File disk, Duration ahead) {
         NodeState state = cluster.node(id).state();
         MonotonicTime now = cluster.now();
-        var tracked = new TrackedConnections(
-                        new TreeMap<>(Map.of(ClusterFixture.WEB, 12L, new ConntrackZones.ByPoolId().clientSide(), 40L)))
+        var tracked = new TrackedConnections(new TreeMap<>(
+                        Map.of(ClusterFixture.WEB, 12L, new ConntrackZones.Unconfigured().clientSide(), 40L)))
                 .with(new TrackedConnections.Usage(1_000, 0.25))
                 .with(new TrackedConnections.Swept(EntryCounts.NONE, 0, new TreeMap<>()));
         var counters = new NodeCounters(

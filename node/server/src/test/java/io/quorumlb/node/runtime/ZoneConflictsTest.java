@@ -49,12 +49,12 @@ class ZoneConflictsTest {
             assertEquals(List.of(), conflicts(DatapathType.SYSTEM, new ConntrackZones.Range(40_000, 59_999)));
             assertEquals(List.of(), conflicts(DatapathType.NETDEV, new ConntrackZones.Range(1, 100)));
 
-            assertEquals(List.of(), conflicts(DatapathType.SYSTEM, new ConntrackZones.ByPoolId()));
+            assertEquals(List.of(), conflicts(DatapathType.SYSTEM, new ConntrackZones.Unconfigured()));
             ovs.vsctl("--no-wait", "set", "bridge", "br-int", "external_ids:ct-zone-vm2=65472");
             assertEquals(
                     List.of(
                             "bridge br-int uses 1 of this node's conntrack zones 65436-65535 (lowest 65472, highest 65472)"),
-                    conflicts(DatapathType.SYSTEM, new ConntrackZones.ByPoolId()));
+                    conflicts(DatapathType.SYSTEM, new ConntrackZones.Unconfigured()));
         }
     }
 }

@@ -83,16 +83,17 @@ final class MeteredNode implements AutoCloseable {
                     () -> List.of(
                             new NodeHealth(new NodeId("n1"), true, false, 0, ""),
                             new NodeHealth(new NodeId("n2"), false, false, 2, "link down")),
-                    () -> new TrackedConnections(new TreeMap<>(Map.of(
-                                    7,
-                                    12L,
-                                    new ConntrackZones.ByPoolId().udp(7),
-                                    3L,
-                                    new ConntrackZones.ByPoolId().clientSide(),
-                                    40L)))
+                    () -> new TrackedConnections(
+                                    new TreeMap<>(Map.of(new ConntrackZones.Unconfigured().clientSide(), 40L)))
                             .with(new TrackedConnections.Usage(1_000, 0.25))
                             .with(new TrackedConnections.Swept(
-                                    new EntryCounts(9, new TreeMap<>(Map.of(new EntryCounts.Key(7, Protocol.TCP), 5L))),
+                                    new EntryCounts(
+                                            9,
+                                            new TreeMap<>(Map.of(
+                                                    new EntryCounts.Key(7, Protocol.TCP),
+                                                    5L,
+                                                    new EntryCounts.Key(7, Protocol.UDP),
+                                                    3L))),
                                     4,
                                     new TreeMap<>(Map.of(7, 2)))),
                     () -> events,

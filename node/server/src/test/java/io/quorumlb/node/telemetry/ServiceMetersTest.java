@@ -44,7 +44,7 @@ class ServiceMetersTest {
         assertLine(text, "quorumlb_pool_members{pool=\"7\"} 4.0");
         assertLine(text, "quorumlb_service_up{listener=\"web-http\",vip=\"10.99.0.10\"} 1.0");
         assertLine(text, "quorumlb_service_members_serving{listener=\"web-http\",vip=\"10.99.0.10\"} 3.0");
-        assertLine(text, "quorumlb_pool_tracked_connections{pool=\"7\",protocol=\"tcp\"} 17.0");
+        assertLine(text, "quorumlb_pool_tracked_connections{pool=\"7\",protocol=\"tcp\"} 5.0");
         assertLine(text, "quorumlb_pool_affinity_clients{pool=\"7\"} 2.0");
         assertLine(text, "quorumlb_connection_table_entries 9.0");
         assertLine(text, "quorumlb_connection_table_capacity 1000.0");

@@ -87,7 +87,7 @@ public record NodeSettings(
                 FeatureLevel.known(),
                 VipRules.NONE,
                 DatapathType.NETDEV,
-                new ConntrackZones.ByPoolId(),
+                new ConntrackZones.Unconfigured(),
                 "",
                 "",
                 true,
